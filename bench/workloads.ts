@@ -1,7 +1,9 @@
 // Writes the manifests of a number of workloads to its own folder, and prints what they cost. It runs compiled, with
 // the built package in the place of `../lib`.
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, PatternApp, PostgresVersion, ReplicatedDatabase, StatelessWebApp } from '../lib';
+import {
+  DatabaseEngine, PatternApp, PatternDefaults, PostgresVersion, ReplicatedDatabase, StatelessWebApp,
+} from '../lib';
 
 /** Enough for the JIT compiler, so that one-time costs don't count for the smaller size. */
 const WARM_UP = 50;
@@ -9,6 +11,7 @@ const WARM_UP = 50;
 /** Web apps, and databases that they are connected to, half of each. */
 function synthesised(workloads: number): PatternApp {
   const app = new PatternApp({ outdir: __dirname });
+  PatternDefaults.of(app).acknowledge('missing-backup', 'it is never deployed');
   const chart = new Chart(app, 'bench', { namespace: 'bench' });
   const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17 });
   for (let i = 0; i < workloads; i += 2) {

@@ -8,7 +8,6 @@ const language = LANGUAGES[process.argv[3] ?? 'typescript'];
 const EFFECTS = JSON.parse(readFileSync(new URL('../docs/prop-effects.json', import.meta.url), 'utf8'));
 
 const isInPackage = (fqn) => fqn?.startsWith(`${module}.`);
-const isDeprecated = ({ docs }) => docs?.deprecated !== undefined;
 
 /** A link to a heading, by the anchor that GitHub gives it. */
 const link = (heading) => `[${heading}](#${heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-')})`;
@@ -17,7 +16,6 @@ const escapeHtml = (text) => text.replace(/`[^`]*`|<(?=\w)/g, (piece) => piece =
 const inline = (text = '') => escapeHtml(text.replace(/\s*\n\s*/g, ' ').replace(/\|/g, '\\|').trim());
 /** Restores the indentation of a leading code example, which jsii removes. */
 const prose = (text) => escapeHtml(text.replace(/^(?=(new|const|import) |[A-Z]\w+\.\w+\()/, '    '));
-const deprecation = (reason) => reason && `**Deprecated:** ${reason.replace(/\.$/, '')}.`;
 
 function typeOf({ fqn, primitive, collection, union }) {
   if (collection !== undefined) {
@@ -31,8 +29,8 @@ function typeOf({ fqn, primitive, collection, union }) {
   return name === undefined ? language.primitive(primitive) : isInPackage(fqn) ? link(name) : name;
 }
 
-function description({ summary, remarks, see, deprecated, custom = {} } = {}) {
-  return [deprecation(deprecated), summary, remarks, custom.throws && `Throws ${custom.throws}.`, see && `See ${see}`]
+function description({ summary, remarks, see, custom = {} } = {}) {
+  return [summary, remarks, custom.throws && `Throws ${custom.throws}.`, see && `See ${see}`]
     .filter(Boolean).map(inlineAroundCode).join(' ');
 }
 
@@ -82,32 +80,28 @@ function methodItems(type, methods) {
 }
 
 /** The properties, constants, methods and enum members of a type that pass a filter. */
-function members(type, filter) {
-  const only = (list = []) => list.filter(filter);
-  const constants = only(type.properties).filter((property) => property.static);
+function members(type) {
+  const { properties = [], methods = [], members: values = [] } = type;
+  const constants = properties.filter((property) => property.static);
   return [
-    ...table(type, only(propertiesOf(type))),
+    ...table(type, propertiesOf(type)),
     ...constants.map(({ name, docs }) => `- **${type.name}.${name}** ${description(docs)}`),
-    ...methodItems(type, only(type.methods)),
-    ...only(type.members).map(({ name, docs }) => `- \`${name}\` ${description(docs)}`),
+    ...methodItems(type, methods),
+    ...values.map(({ name, docs }) => `- \`${name}\` ${description(docs)}`),
   ];
 }
 
 function entry(type) {
-  const { summary, remarks, see, deprecated } = type.docs ?? {};
+  const { summary, remarks, see } = type.docs ?? {};
   const hasInitializer = type.kind === 'class' && type.initializer !== undefined && !type.abstract;
   const paragraphs = [
-    deprecation(deprecated),
     summary && inline(summary).replace(/:\.$/, ':'),
     remarks && prose(remarks),
     see && `See ${see}`,
     hasInitializer && `\`${language.create}${type.name}\`(${parametersOf(type.initializer)})`,
     isInPackage(type.base) && `Extends ${link(types[type.base].name)}.`,
   ].filter(Boolean).flatMap((text) => [text, '']);
-  const current = members(type, (member) => !isDeprecated(member));
-  const outdated = members(type, isDeprecated);
-  const last = outdated.length > 0 ? ['**Deprecated members**', '', ...outdated, ''] : [];
-  return [`### ${type.name}`, '', ...paragraphs, ...current, '', ...last];
+  return [`### ${type.name}`, '', ...paragraphs, ...members(type), ''];
 }
 
 const topics = typesByTopic(types);

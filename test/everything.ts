@@ -42,7 +42,7 @@ export function everything(chart: Chart): Chart {
   });
   queue.connectTo(app);
   const migration = aMigration(chart, { ...program, before: [app] });
-  const others = [migration, aWorker(chart, program), aScheduledJob(chart, program), aOneOffJob(chart, { ...program, runtimeDefaults: true })];
+  const others = [migration, aWorker(chart, program), aScheduledJob(chart, program), aOneOffJob(chart, program)];
   [app, ...others].forEach((one) => one.connectTo(orders, { env: { PGHOST: 'host' } }));
   others.forEach((one) => one.connectTo(app.port('grpc')));
   others.forEach((one) => one.connectTo(queue.port('ship')));

@@ -2,9 +2,9 @@ import { App, Chart, Size } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
 import {
   BrokerEngine, ClusterFacts, DatabaseEngine, EngineSpec, Health, KeyValueEngine, KeyValueStore, KeyValueStoreProps,
-  MessageBroker, MessageBrokerProps, Migration, MigrationProps, MysqlVersion,
-  OneOffJob, Port, PostgresVersion, RabbitmqEngineProps, RabbitmqVersion, ReplicatedDatabase, ReplicatedDatabaseProps, RunOnceProps, ScheduledJob,
-  ScheduledJobProps, StatefulApp, StatefulAppProps, StatelessWebApp, StatelessWebAppProps,
+  MessageBroker, MessageBrokerProps, Migration, MigrationProps, MysqlVersion, OneOffJob, PatternDefaults, Port,
+  PostgresVersion, RabbitmqEngineProps, RabbitmqVersion, ReplicatedDatabase, ReplicatedDatabaseProps, RunOnceProps,
+  ScheduledJob, ScheduledJobProps, StatefulApp, StatefulAppProps, StatelessWebApp, StatelessWebAppProps,
   ValkeyEngineProps, ValkeyPurpose, ValkeyVersion, Volume, Worker, WorkerProps,
 } from '../lib';
 import { MemoEngine } from './engines/memo';
@@ -13,9 +13,31 @@ import { keepRendered } from './rendered';
 /** The last variable of the containers of apps. */
 export const HOME = { name: 'HOME', value: '/tmp' };
 
+const [acknowledged, lenient] = [new WeakSet<Construct>(), new WeakSet<Construct>()];
+
+/** Returns the scope, after accepting that the data of its app has no backups. */
+export function withTestData<T extends Construct>(scope: T): T {
+  const app = App.of(scope);
+  if (!acknowledged.has(app)) {
+    acknowledged.add(app);
+    PatternDefaults.of(app).acknowledge('missing-backup', 'it has test data');
+  }
+  return scope;
+}
+
 /** A chart in a new app, with the namespace `shop`. */
 export function aChart(id = 'shop', scope: Construct = new App()): Chart {
-  return new Chart(scope, id, { namespace: 'shop' });
+  return new Chart(withTestData(scope), id, { namespace: 'shop' });
+}
+
+/** Like `aChart`, but its app prints warnings instead of failing, so that a test sees the objects too. */
+export function aLenientChart(id?: string, scope: Construct = new App()): Chart {
+  const app = App.of(scope);
+  if (!lenient.has(app)) {
+    lenient.add(app);
+    PatternDefaults.of(app).set({ strict: false });
+  }
+  return aChart(id, scope);
 }
 
 /** A web app with the required props, and additional ones. */

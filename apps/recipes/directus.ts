@@ -1,12 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Edition, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, PostgresVersion, RandomSecret,
+  DatabaseEngine, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, PostgresVersion, RandomSecret,
   ReplicatedDatabase, StatelessWebApp, Tls, ValkeyPurpose, ValkeyVersion, Variable,
 } from '../../lib';
 import { seaweedfs } from './seaweedfs';
 
 export function directus(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },

@@ -1,11 +1,10 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Edition, Expose, Health, IngressController, Migration, PatternDefaults, PostgresVersion, RandomSecret, ReplicatedDatabase,
+  DatabaseEngine, Expose, Health, IngressController, Migration, PostgresVersion, RandomSecret, ReplicatedDatabase,
   StatelessWebApp, Tls, Variable,
 } from '../../lib';
 
 export function django(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -22,7 +21,7 @@ export function django(chart: Chart): void {
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   const migrate = new Migration(chart, 'migrate', {
-    ...program, command: ['python', 'manage.py', 'migrate'], singleAttempt: true, before: [web],
+    ...program, command: ['python', 'manage.py', 'migrate'], before: [web],
   });
   web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
   migrate.connectTo(database, { env: { DATABASE_URL: 'uri' } });

@@ -1,11 +1,10 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Edition, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
+  BackupStore, DatabaseEngine, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
   PersistentFolder, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
 export function ghost(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }),
     storage: { size: Size.gibibytes(10) },

@@ -1,11 +1,10 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Edition, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, Port, PostgresVersion, RandomSecret,
+  DatabaseEngine, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, Port, PostgresVersion, RandomSecret,
   ReplicatedDatabase, Rollout, StatelessWebApp, TaintEffect, Tls, Toleration, ValkeyPurpose, ValkeyVersion, Variable, Worker,
 } from '../../lib';
 
 export function n8n(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },

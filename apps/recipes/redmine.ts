@@ -1,11 +1,10 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Edition, Expose, FolderBackup, Health, IngressController, PatternDefaults,
+  BackupStore, DatabaseEngine, Expose, FolderBackup, Health, IngressController, PatternDefaults,
   PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Variable, Volume,
 } from '../../lib';
 
 export function redmine(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },

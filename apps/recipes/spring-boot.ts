@@ -1,10 +1,9 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Edition, Expose, Health, IngressController, PatternDefaults, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls,
+  DatabaseEngine, Expose, Health, IngressController, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls,
 } from '../../lib';
 
 export function springBoot(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },

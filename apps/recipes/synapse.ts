@@ -1,11 +1,10 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Edition, Expose, FileSource, FolderBackup, Health, IngressController, PatternDefaults,
+  BackupStore, DatabaseEngine, Expose, FileSource, FolderBackup, Health, IngressController, PatternDefaults,
   PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
 export function synapse(chart: Chart): void {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18, initdb: { encoding: 'UTF8', locale: 'C' } }),
     storage: { size: Size.gibibytes(10) },

@@ -1,4 +1,4 @@
-import { Edition, PatternApp, PatternDefaults } from '../../lib';
+import { PatternApp, PatternDefaults } from '../../lib';
 
 /** What differs between clusters. */
 export interface Platform {
@@ -17,7 +17,6 @@ export const PLATFORM: Platform = {
 export function teamApp(team: string, platform: Platform, folder = process.env.CDK8S_OUTDIR ?? 'dist'): PatternApp {
   const app = new PatternApp({ outdir: `${folder}/${team}` });
   PatternDefaults.of(app).set({
-    edition: Edition.V2027,
     labels: { 'example.com/team': team },
     requiredLabels: ['example.com/team'],
     apiServer: { cidrs: platform.apiServer },

@@ -47,10 +47,6 @@ function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
     command: ['bin/migrate'],
     // The new version of these programs starts when the migration has succeeded.
     before: [web, worker, nightly],
-    // A command that fails isn't repeated, and ends the release.
-    singleAttempt: true,
-    // An update of the library may run it once more, which migration tools expect.
-    rerunOnUpgrade: true,
   });
 
   // These programs reach only the servers below, and the migration the API server.

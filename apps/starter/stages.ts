@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, Size } from 'cdk8s';
 import {
-  AppSecret, BackupStore, ClusterProfile, Edition, Expose, IngressController, MemberStorage, Metrics, PatternApp,
+  AppSecret, BackupStore, ClusterProfile, Expose, IngressController, MemberStorage, Metrics, PatternApp,
   PatternDefaults, Peer, ReplicatedWorkloadOptions, ServerTls, Stage, StorageClass, Tls,
 } from '../../lib';
 
@@ -38,7 +38,6 @@ function production(
   app: App, namespace = 'starter-production', host = 'starter.example.com', priority = 1000,
 ): StageValues {
   PatternDefaults.of(app).set({
-    edition: Edition.V2027,
     stage: Stage.PRODUCTION,
     cluster,
     storageClass,
@@ -86,7 +85,7 @@ function production(
 
 // One small pod of each server, for a laptop.
 function development(app: App): StageValues {
-  PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.DEVELOPMENT });
+  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   return {
     chart: chartIn(app, 'starter-development'),
     host: 'localhost',
@@ -100,7 +99,7 @@ function development(app: App): StageValues {
 
 // The same for a pull request, on the production cluster. The pipeline passes NAMESPACE.
 function preview(app: App): StageValues {
-  PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.DEVELOPMENT, cluster });
+  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT, cluster });
   const chart = chartIn(app, process.env.NAMESPACE ?? 'starter-preview');
 
   // The account of ci/accounts.yaml creates the namespace, and then gets its rights in it from this binding.

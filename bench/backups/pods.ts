@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { App, Chart, Size } from 'cdk8s';
-import { Engine, ReplicatedDatabase } from '../../lib';
+import { Engine, PatternDefaults, ReplicatedDatabase } from '../../lib';
 import { NAMESPACE, apply, exec, get, kubectl } from '../../test/e2e/helpers/cluster';
 import { STORE_SECRET, backupStore, installStoreSecret } from '../../test/e2e/helpers/object-store';
 
@@ -46,6 +46,7 @@ export async function createStoreSecret(): Promise<void> {
 /** Returns the objects of one member with the default resources, and with encrypted backups that don't start by themselves. */
 export function database(engine: Engine, path: string): any[] {
   const chart = new Chart(new App(), 'bench', { namespace: NAMESPACE });
+  PatternDefaults.of(chart).set({ strict: false, separatePrograms: false });
   const backup = { store: backupStore(), path, passphrase: STORE_SECRET, suspend: true };
   new ReplicatedDatabase(chart, 'bench', { engine, members: 1, storage: { size: Size.gibibytes(50) }, backup });
   return chart.toJson();

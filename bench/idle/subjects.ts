@@ -2,7 +2,8 @@ import { readFileSync } from 'fs';
 import { join } from 'path';
 import { App, Chart, Size } from 'cdk8s';
 import {
-  CloudNativePgDatabase, DatabaseEngine, KeyValueStore, MessageBroker, PostgresVersion, ReplicatedDatabase, Worker,
+  CloudNativePgDatabase, DatabaseEngine, KeyValueStore, MessageBroker, PatternDefaults, PostgresVersion,
+  ReplicatedDatabase, Worker,
 } from '../../lib';
 import { IMAGES } from '../../test/e2e/engines/images';
 import { NAMESPACE } from '../../test/e2e/helpers/cluster';
@@ -71,6 +72,7 @@ export const clusterNames = (kind: string, clusters: number): string[] =>
 /** Returns the manifests of the clusters, and those of a writer for each. */
 export function manifests(plan: Map<string, string[]>, shape: Shape): { servers: string; writers: string } {
   const app = new App();
+  PatternDefaults.of(app).set({ strict: false, separatePrograms: false });
   const [servers, writers] = ['servers', 'writers'].map((id) => new Chart(app, id, { namespace: NAMESPACE }));
   const logins = Array.from({ length: shape.accounts }, (_, i) => ({ name: `app${i}` }));
   const env = { URI: 'uri', HOST: 'host', USERNAME: 'username', PASSWORD: 'password' };

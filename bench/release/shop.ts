@@ -51,7 +51,7 @@ function addShop(chart: Chart, { number, replicas, minReadySeconds }: Version, o
     rollout: Rollout.rolling({ minReady: Duration.seconds(minReadySeconds) }),
   });
   const migrate = new Migration(chart, 'migrate', {
-    ...program, command: ['echo', 'migrated'], singleAttempt: true, before: [web, worker], ordering,
+    ...program, command: ['echo', 'migrated'], before: [web, worker], ordering,
   });
   [web, worker, migrate].forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri' } }));
 }

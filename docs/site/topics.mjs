@@ -111,19 +111,11 @@ export const TOPICS = [
       'RestoreFacts',
     ],
   },
-  { id: 'deprecated', title: 'Appendix: deprecated types', main: [], folders: [] },
 ];
 
 const isNamed = (name, type) => [name, `${name}Props`, `${name}Options`].includes(type.name);
 
-/** A struct with only deprecated props counts too. */
-const isDeprecated = ({ docs, datatype, properties }) =>
-  docs?.deprecated || (datatype && properties?.every((property) => property.docs?.deprecated));
-
 function topicOf(type) {
-  if (isDeprecated(type)) {
-    return TOPICS.find(({ id }) => id === 'deprecated');
-  }
   const { filename } = type.locationInModule;
   const steps = filename.split('/').slice(1, -1);
   const byFolder = steps.map((_, i) => TOPICS.find(({ folders }) => folders.includes(steps.slice(0, i + 1).join('/'))));

@@ -7,11 +7,12 @@ import { Names } from '../core/manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { resolveResources, resolveSecurity } from '../pod';
 import { CREDENTIALS_JOB, IWorkload, JobWorkload, NO_PRUNING, failOnExit, pythonOf, setOrdered } from '../workload';
-import { ResolvedJob, createJob, resolveJob } from './run-once';
-import type { RunOnceProps } from './run-once-props';
+import { DEADLINE, ResolvedJob, createJob, resolveJob } from './run-once';
+import type { JobProps } from './run-once-props';
+import { ServerWait } from './server-wait';
 
 /** Props of a `BootstrapJob`. */
-export interface BootstrapJobProps extends RunOnceProps {
+export interface BootstrapJobProps extends JobProps {
   /**
    * The image of the Job that starts the app and records its success, with Python 3.9 or newer as `python3`.
    *
@@ -41,7 +42,7 @@ const TOOLS_PATH = '/etc/launch';
 export class BootstrapJob extends Construct implements IWorkload {
   /** The suspended CronJob with the template of the Job `<name>`. It is the default child, which `ApiObject.of(job)` returns. */
   public readonly template: ApiObject;
-  /** The Job that runs the template unless its success is recorded, and waits for the result. There is one for each version. */
+  /** The Job that runs the template when the databases are ready, unless its success is recorded. There is one for each version. */
   public readonly launcher: ApiObject;
   /** The ServiceAccount of the app's pods. Undefined with `Account.existing()`. */
   public readonly serviceAccount?: ApiObject;
@@ -49,13 +50,15 @@ export class BootstrapJob extends Construct implements IWorkload {
   public readonly networkPolicy: NetworkPolicy;
 
   private readonly workload: JobWorkload;
+  private readonly launcherWorkload: JobWorkload;
+  private readonly wait: ServerWait;
 
   public constructor(scope: Construct, id: string, given: BootstrapJobProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
     const props = check.constructProps(given, 'BootstrapJobProps', new.target !== BootstrapJob);
     const [job] = check.all(
-      () => resolveJob(this, id, props, 'CronJob'),
+      () => resolveJob(this, id, props, { deadline: DEADLINE }),
       () => check.dnsLabel('name', props.name ?? id, RESERVED_FOR_LAUNCHER),
       () => check.image('toolsImage', props.toolsImage ?? pythonOf(this).image),
       () => check.that(props.keepFor === undefined, 'keepFor could delete the Job before its success is recorded: leave it out'),
@@ -65,7 +68,10 @@ export class BootstrapJob extends Construct implements IWorkload {
     this.node.defaultChild = this.template;
     this.serviceAccount = this.workload.serviceAccount;
     this.networkPolicy = this.workload.networkPolicy;
-    this.launcher = this.createLauncher(job, props).job;
+    const [launcher, { toolsImage = pythonOf(this).image }] = [new Construct(this, 'Launcher'), props];
+    this.wait = new ServerWait(launcher, toolsImage);
+    this.launcherWorkload = this.createLauncher(launcher, job, { ...props, toolsImage });
+    this.launcher = this.launcherWorkload.job;
     setOrdered(this, { object: this.launcher, pod: this.workload.pod });
   }
 
@@ -76,11 +82,13 @@ export class BootstrapJob extends Construct implements IWorkload {
    */
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.workload.connectTo(target, options);
+    if (this.wait.connect(this.launcherWorkload, target)) {
+      this.launcherWorkload.connectTo(target, { networkOnly: true });
+    }
   }
 
-  private createLauncher({ program: { name }, run }: ResolvedJob, props: BootstrapJobProps): JobWorkload {
-    const { toolsImage = pythonOf(this).image, metadata, imagePull, scheduling: { nodeSelector, tolerations, priorityClass } = {} } = props;
-    const scope = new Construct(this, 'Launcher');
+  private createLauncher(scope: Construct, { program: { name }, run }: ResolvedJob, props: BootstrapJobProps): JobWorkload {
+    const { toolsImage, metadata, imagePull, scheduling: { nodeSelector, tolerations, priorityClass } = {} } = props;
     const labels = new Labels(scope, { instance: name, component: 'launcher', partOf: metadata?.partOf, extra: metadata?.labels });
     const [own, marker] = [{ name: `${name}-launch`, labels: labels.all }, `${name}-done`];
     Names.of(this).claim(this, { kind: 'batch/Job', name, creator: 'a Job creates' });
@@ -88,9 +96,9 @@ export class BootstrapJob extends Construct implements IWorkload {
     const { user, ...groups } = resolveSecurity(scope, 'security', undefined);
     const data = withImports(entryPoints('jobs', 'launch_once'));
     const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, { data }));
-    const deadlineSeconds = Math.min(run.deadlineSeconds + LAUNCH_SECONDS, MAX_INT32);
+    const deadlineSeconds = Math.min(run.deadlineSeconds! + LAUNCH_SECONDS, MAX_INT32);
     const rules = [failOnExit([PROGRAM_FAILED])];
-    const launcher = new JobWorkload(scope, 'Workload', {
+    const pods = this.wait.adapt({
       name: own.name, labels, user,
       terminationGrace: Duration.seconds(1),
       pod: { ...groups, pull: imagePull, scheduling: { nodeSelector, tolerations, priorityClass } },
@@ -106,13 +114,15 @@ export class BootstrapJob extends Construct implements IWorkload {
       },
       container: {
         name: 'launch',
-        image: toolsImage,
+        image: toolsImage!,
         command: ['python3', `${TOOLS_PATH}/launch_once.py`, JSON.stringify({ name, marker, annotations: NO_PRUNING })],
         env: [{ name: 'VERSION', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: `metadata.annotations['${CONTENT}']` } } }],
         resources: resolveResources(scope, undefined, CREDENTIALS_JOB),
       },
-      run: { deadlineSeconds, retries: LAUNCH_RETRIES, policy: { podFailurePolicy: { rules } } },
     });
+    const limits = { deadlineSeconds, retries: LAUNCH_RETRIES, policy: { podFailurePolicy: { rules } } };
+    const launcher = new JobWorkload(scope, 'Workload', { ...pods, run: limits });
+    this.wait.apply(launcher);
     launcher.pod.addVolume({ name: 'tools', configMap }, { volume: 'tools', path: TOOLS_PATH, readOnly: true });
     launcher.pod.addAnnotations(() => ({ [CONTENT]: this.template.toJson().metadata.annotations[CONTENT] }));
     return launcher;

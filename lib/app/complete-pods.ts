@@ -3,15 +3,14 @@ import type { Construct } from 'constructs';
 import { containersOf } from '../analysis/objects';
 import { Defaults, addExemptions, mirrored, tidy, warnNow } from '../core';
 import { changeLate } from '../core/manifest';
-import { RuntimeOptions, addRuntimeDefaults, digestExemptions, prepareNewClaims, rejectedScratchOf, unmetNeedOf } from '../pod';
+import { RuntimeOptions, addRuntimeDefaults, digestExemptions, prepareNewClaims, rejectedScratchOf } from '../pod';
 import { AppObjects, addInputsDigest, pythonOf, templateOf } from '../workload';
 import { addProbeHeaders } from './probe-headers';
 
 /** What is added to the patched pods of an app. */
 interface PodChanges extends RuntimeOptions {
-  /** Whether the template has to remain that of earlier releases, so that it gets no digest. */
+  /** Whether it is the template of a `OneOffJob`, which gets no digest. */
   readonly keepsTemplate?: boolean;
-  readonly lacksRuntimeDefaults?: boolean;
   /** The container whose HTTP probes get the headers that its variables require. */
   readonly probed?: string;
   /** The prop `security.fsGroup`. */
@@ -28,12 +27,7 @@ export function completePods(scope: Construct, workload: ApiObject, changes: Pod
       return;
     }
     const containers = containersOf(template.spec).filter(({ name }) => changes.containers.includes(name));
-    if (!changes.lacksRuntimeDefaults) {
-      addRuntimeDefaults(template, changes);
-    } else {
-      containers.flatMap((container) => unmetNeedOf(template.spec, container, changes.passwdFile) ?? [])
-        .forEach((need) => warnNow(scope, 'job-keeps-old-defaults', `${need}: set runtimeDefaults: true. A Job that has run then runs once more`));
-    }
+    addRuntimeDefaults(template, changes);
     containers.flatMap((container) => rejectedScratchOf(template.spec, container) ?? [])
       .forEach((problem) => warnNow(scope, 'scratch-without-sticky-bit', problem));
     containers.filter(({ name }) => name === changes.probed).forEach(addProbeHeaders);

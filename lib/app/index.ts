@@ -1,5 +1,4 @@
 export * from './bootstrap-job';
-export * from './deprecated-web-app-props';
 export * from './foreign-workload';
 export * from './one-off-job';
 export * from './plain-config-map';
@@ -7,6 +6,7 @@ export * from './program-props';
 export * from './run-once';
 export * from './run-once-props';
 export * from './scheduled-job';
+export * from './server-wait';
 export * from './stateful-app';
 export * from './stateful-app-props';
 export * from './stateless-web-app';

@@ -3,7 +3,7 @@ import type { Check } from '../core';
 import { unlessEmpty } from '../pod';
 import { RunProps, failOnExit } from '../workload';
 import type { Program } from './program';
-import type { RunOnceProps } from './run-once-props';
+import type { JobProps } from './run-once-props';
 
 /** The limit of the API server for an indexed Job. */
 const MAX_PODS = 100_000;
@@ -12,7 +12,7 @@ const MAX_EXIT_CODE = 255;
 const MAX_NAME_WITH_INDEX = 51;
 
 /** Checks and renders the props for parallel pods and for failures. @see https://kubernetes.io/docs/concepts/workloads/controllers/job/ */
-export function resolveJobPolicy(check: Check, props: RunOnceProps, program: Program): RunProps['policy'] {
+export function resolveJobPolicy(check: Check, props: JobProps, program: Program): RunProps['policy'] {
   const { completions, parallelism, indexed = false, failOnExitCodes = [], ignoreDisruptions = false, retries } = props;
   check.all(
     () => check.each(Object.entries({ completions, parallelism }), ([prop, pods = 1]) => check.integer(prop, pods, 1, MAX_PODS)),

@@ -3,8 +3,11 @@ import { Construct } from 'constructs';
 import { Check, Defaults, checkScope } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import type { IWorkload, JobWorkload } from '../workload';
-import { createJob, resolveJob, warnOfKeepFor } from './run-once';
+import { DEADLINE, createJob, resolveJob, warnOfKeepFor } from './run-once';
 import type { RunOnceProps } from './run-once-props';
+
+/** The stored format: the name of a Job without `retries` is the digest of a spec with this limit. */
+const RETRIES_IN_NAME = 3;
 
 /**
  * A Job that runs once. Jobs are immutable, so its name ends with a digest of its spec and configuration: a change of the image, a variable or a file
@@ -24,9 +27,16 @@ export class OneOffJob extends Construct implements IWorkload {
 
   public constructor(scope: Construct, id: string, given: RunOnceProps) {
     super(checkScope(scope, id), id);
-    const props = new Check(this).constructProps(given, 'RunOnceProps', new.target !== OneOffJob);
-    this.workload = createJob(this, resolveJob(this, id, props, 'Job'));
-    warnOfKeepFor(new Check(this), props, Defaults.of(this).each<any>('ordering').ordering);
+    const check = new Check(this);
+    const props = check.constructProps(given, 'RunOnceProps', new.target !== OneOffJob);
+    const { retries, rerunOnUpgrade = false } = props;
+    const role = { deadline: DEADLINE, isOneOff: true, keepsTemplate: rerunOnUpgrade !== true };
+    const [job] = check.all(
+      () => resolveJob(this, id, { ...props, retries: retries ?? RETRIES_IN_NAME }, role),
+      () => check.boolean('rerunOnUpgrade', rerunOnUpgrade),
+    );
+    this.workload = createJob(this, job, { afterPatches: retries === undefined ? withoutRetries : undefined });
+    warnOfKeepFor(check, props, Defaults.of(this).each<any>('ordering').ordering);
     this.job = this.workload.job;
     this.node.defaultChild = this.job;
     this.serviceAccount = this.workload.serviceAccount;
@@ -41,4 +51,10 @@ export class OneOffJob extends Construct implements IWorkload {
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.workload.connectTo(target, options);
   }
+}
+
+/** Called when the Job has its name. Kubernetes lets `backoffLimit` change, unlike the other fields for failures. */
+function withoutRetries(job: any): any {
+  const isPatched = (job.spec?.backoffLimit ?? RETRIES_IN_NAME) !== RETRIES_IN_NAME;
+  return isPatched ? job : { ...job, spec: { ...job.spec, backoffLimit: 0 } };
 }

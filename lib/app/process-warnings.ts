@@ -24,7 +24,7 @@ const MAY_BE_SHELL = /sh$|entrypoint|envsubst$|watch$/;
 /** Warns of a command and of variables with which a container doesn't start, or is killed. */
 export function warnOfProcess(check: Check, container: ContainerOptions, shared: k8s.EnvVar[] = []): void {
   const { name, command = [], command: [program = ''] = [], args = [], resources: { memory } } = container;
-  check.should(!/^[^\s/]+\s|\s--?\w/.test(program), 'command-in-one-string',
+  check.that(!/^[^\s/]+\s|\s--?\w/.test(program),
     `the container '${name}' runs a program called ${quote(program)}, because no shell splits a command: `
     + 'give each word as an element of its own, or begin with \'sh\', \'-c\'');
   const words = command.length === 0 ? [] : [...command, ...args];

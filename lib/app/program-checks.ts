@@ -1,10 +1,10 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, atSynthesis, quote } from '../core';
+import { Check, atSynthesis } from '../core';
 import { isUnmodified } from '../core/manifest';
 import {
-  MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences,
+  PodTemplate, checkWorkingDir, warnOfReferences,
 } from '../pod';
 import { ProgramPodProps, templateOf } from '../workload';
 import { warnOfFileCapability, warnOfReadOnlyImage } from './known-images';
@@ -35,14 +35,6 @@ export function warnOfContainers(check: Check, props: ProgramProps, pods: Progra
   pods.helpers?.forEach((helper) => warnOfProcess(check, helper));
   if (pods.labels.pod['app.kubernetes.io/component'] === 'web') {
     warnOfListener(check, pods.container, shared);
-  }
-}
-
-/** For Jobs that would run again with a lower default. */
-export function warnOfScratchRequest(check: Check, { scratch }: Volumes, { ephemeralStorageRequest }: ResolvedResources): void {
-  if (ephemeralStorageRequest === undefined && scratch.toKibibytes() > MAX_SCRATCH_REQUEST.toKibibytes()) {
-    check.warn('large-scratch-request',
-      `its pods request all of their scratch volumes (${quote(scratch)}), and stay Pending unless a node has that much: set resources.ephemeralStorageRequest`);
   }
 }
 

@@ -30,8 +30,7 @@ export interface ProgramProps {
 
   /**
    * Environment variables with plain values, not secrets. `$(NAME)` refers to any other variable of the container, and `$$(NAME)`
-   * is that text itself. All other dollars are literal. With the default user, `HOME` is `/tmp`, in a `OneOffJob` and a `Migration`
-   * only with `rerunOnUpgrade`.
+   * is that text itself. All other dollars are literal. With the default user, `HOME` is `/tmp`.
    *
    * @default - none
    */
@@ -117,14 +116,6 @@ export interface ProgramProps {
    * @default - `IfNotPresent`, without pull secrets
    */
   readonly imagePull?: ImagePull;
-
-  /**
-   * How the kubelet pulls images.
-   *
-   * @default - see `imagePull`
-   * @deprecated use `imagePull`
-   */
-  readonly pull?: ImagePull;
 
   /**
    * Init containers (`initContainers`), which run to completion in order before the main container starts. They must be idempotent.

@@ -15,7 +15,7 @@ import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout
 import { completePods } from './complete-pods';
 import { GROW_TMP } from './exposure';
 import { reviewPod } from './pod-review';
-import { checkProcessProps, checkReferences, warnOfContainers, warnOfScratchRequest } from './program-checks';
+import { checkProcessProps, checkReferences, warnOfContainers } from './program-checks';
 import type { ProgramProps } from './program-props';
 import { propHints } from './prop-hints';
 
@@ -29,12 +29,10 @@ export interface ProgramRole {
   readonly preStopSleep: Duration;
   /** Whether recreated pods keep their names, as in a StatefulSet. */
   readonly hasStableNames?: boolean;
-  /** Whether it is a Job that is named by its template. It keeps the ConfigMap names and requests of earlier releases. */
-  readonly runsOnce?: boolean;
-  /** Whether it also keeps their other defaults, because it would run again with another template. */
+  /** Whether it is a `OneOffJob`, whose ConfigMap names and requests are part of the name of its Job. */
+  readonly isOneOff?: boolean;
+  /** Whether its whole template has the stored format of a `OneOffJob`, which would run again with another. */
   readonly keepsTemplate?: boolean;
-  /** Whether that leaves it without `HOME`, a temporary folder for Ruby, and a user name. */
-  readonly lacksRuntimeDefaults?: boolean;
   /** The existing pods to adopt. */
   readonly adopted?: AdoptedPods;
   /** The default resources of the main container. Defaults to those of `programs`. */
@@ -91,7 +89,7 @@ export class Program {
     this.account = this.attempt(() => this.resolveAccount());
     this.security = this.attempt(() => resolveSecurity(scope, 'security', props.security));
     this.lifecycle = this.attempt(() => this.resolveLifecycle());
-    this.configuration = this.attempt(() => new Configuration(scope, { name: `${name}-files`, labels, hasFixedName: role.runsOnce }, props, plain));
+    this.configuration = this.attempt(() => new Configuration(scope, { name: `${name}-files`, labels, hasFixedName: role.isOneOff }, props, plain));
     const envFrom = this.attempt(() => renderEnvFrom(scope, 'envFrom', props.envFrom));
     this.attempt(() => checkProcessProps(check, props));
     this.sharedConfigurations = this.attempt(() => this.resolveSharedConfigurations());
@@ -154,7 +152,7 @@ export class Program {
     const { user, group, supplementalGroups, writableRoot } = this.security.get();
     const { preStop, postStart, graceSeconds } = this.lifecycle.get();
     // a role with its own container runs a known program, which needs no home directory
-    const homeFor = (id = user) => this.role.lacksRuntimeDefaults || this.role.container ? undefined : homeOf(id);
+    const homeFor = (id = user) => this.role.container ? undefined : homeOf(id);
     const pods: ProgramPodProps = this.pods = {
       name: this.name,
       labels: this.labels,
@@ -165,7 +163,7 @@ export class Program {
       terminationGrace: Duration.seconds(graceSeconds),
       account: this.account.get(),
       helpers: this.helpers.get().map(({ options }) => ({ home: homeFor(options.securityContext?.runAsUser), ...options }))
-        .map((helper) => this.role.runsOnce ? helper : withMemoryOf({ image, resources: this.resources.get() }, helper)),
+        .map((helper) => this.role.isOneOff ? helper : withMemoryOf({ image, resources: this.resources.get() }, helper)),
       changeablePorts: [...ports, ...this.helperPorts.map((port) => ({ ...port, isOfSidecar: true }))],
       longRunning: this.role.component === 'job' ? undefined : {
         ports: [...ports, ...this.helperPorts].map(({ port }) => port),
@@ -198,7 +196,7 @@ export class Program {
     this.volumes.addTo(pod);
     this.mounts.get().forEach((mount) => pod.addMount(mount));
     const ofHelpers = this.helpers.get().map(({ configuration }) => configuration);
-    const mounted = mountConfigurations(pod, [this.configuration.get(), ...shared], ofHelpers, this.role.runsOnce);
+    const mounted = mountConfigurations(pod, [this.configuration.get(), ...shared], ofHelpers, this.role.isOneOff);
     if (mounted.some(({ configMap }) => configMap !== undefined)) {
       pod.addAnnotations(() => ({ [CONTENT]: digest(mounted.map((configuration) => configuration.digest())) }));
     }
@@ -216,12 +214,11 @@ export class Program {
       passwdFile: this.props.security?.passwdFile,
       fsGroup: this.props.security?.fsGroup,
       keepsTemplate: this.keepsTemplate,
-      lacksRuntimeDefaults: this.role.lacksRuntimeDefaults,
     });
     workload.exempt();
   }
 
-  /** Whether the pod template remains that of earlier releases. */
+  /** Whether the pod template has the stored format of a `OneOffJob`. */
   public get keepsTemplate(): boolean {
     return this.role.keepsTemplate === true;
   }
@@ -264,13 +261,9 @@ export class Program {
   }
 
   private resolveResources(scratch = this.volumes.scratch): ResolvedResources {
-    const { scope, props, volumes, role: { container = PROGRAM, runsOnce } } = this;
+    const { scope, props, role: { container = PROGRAM, isOneOff } } = this;
     const limits = props.security?.asBuilt === undefined ? undefined : AS_BUILT_LIMITS;
-    const resources = resolveResources(scope, props.resources, container, { scratch, capsScratchRequest: !runsOnce, limits });
-    if (runsOnce && props.resources?.ephemeralStorage === undefined) {
-      warnOfScratchRequest(this.check, volumes, resources);
-    }
-    return resources;
+    return resolveResources(scope, props.resources, container, { scratch, capsScratchRequest: !isOneOff, limits });
   }
 
   private resolveAccount(): ResolvedAccount | undefined {
@@ -309,7 +302,7 @@ export class Program {
       envFrom: this.envFrom.ifValid,
       ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },
       security: this.security.isValid ? props.security ?? {} : {},
-      hasFixedNames: this.role.runsOnce,
+      hasFixedNames: this.role.isOneOff,
     }, this.plain);
   }
 

@@ -2,19 +2,18 @@ import type { Duration } from 'cdk8s';
 import type { ProgramProps } from './program-props';
 
 /** Props of an app that runs to completion in a Job. */
-export interface RunOnceProps extends ProgramProps {
+export interface JobProps extends ProgramProps {
   /**
    * The timeout of the Job, including all retries (`activeDeadlineSeconds`). After it, the Job is stopped and has failed.
    *
-   * @default Duration.hours(1)
+   * @default - one hour; none for a `Migration`
    */
   readonly deadline?: Duration;
 
   /**
-   * How often a failed pod is retried, with exponential back-off (`backoffLimit`). With `singleAttempt` of a `Migration`, only a pod
-   * whose command hasn't started is.
+   * How often a command that has failed is repeated, with exponential back-off (`backoffLimit`). It must be safe to repeat.
    *
-   * @default - 3; 6 for a `Migration`
+   * @default 0
    */
   readonly retries?: number;
 
@@ -42,7 +41,7 @@ export interface RunOnceProps extends ProgramProps {
 
   /**
    * Whether each of the `completions` has a number from 0, in the variable `JOB_COMPLETION_INDEX` (`completionMode: Indexed`). `retries` then counts
-   * for each index (`backoffLimitPerIndex`).
+   * for each index (`backoffLimitPerIndex`). Without `retries`, the first failure ends all indexes.
    *
    * @default false
    */
@@ -61,20 +60,15 @@ export interface RunOnceProps extends ProgramProps {
    * @default false
    */
   readonly ignoreDisruptions?: boolean;
+}
 
+/** Props of a `OneOffJob`. */
+export interface RunOnceProps extends JobProps {
   /**
-   * Whether a `OneOffJob` or a `Migration` gets the current defaults of other pods, such as `HOME` and `/etc/passwd`,
-   * and also runs again when a connection or a Secret changes. An upgrade of the library can then run it again.
+   * Whether the job may run again with an update of the library. It then gets all current defaults, such as the protection from
+   * autoscalers, and also runs again when a connection or a Secret changes.
    *
    * @default false
    */
   readonly rerunOnUpgrade?: boolean;
-
-  /**
-   * Whether the containers get the `HOME`, the temporary folder and the user name that those of an app have. Set it
-   * for every new `OneOffJob` and `Migration`: unlike `rerunOnUpgrade`, it lets no upgrade of the library run them again.
-   *
-   * @default - false for a `OneOffJob` or a `Migration` without an edition or `rerunOnUpgrade`, which would otherwise run again; else true
-   */
-  readonly runtimeDefaults?: boolean;
 }

@@ -1,18 +1,23 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { hookOf } from '../analysis/updates';
-import { Check, Defaults, tidy } from '../core';
+import { Check, tidy } from '../core';
 import { changeLate, notPruned } from '../core/manifest';
 import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
 import { resolveJobPolicy } from './job-policy';
-import { Program } from './program';
-import type { RunOnceProps } from './run-once-props';
+import { Program, ProgramRole } from './program';
+import type { JobProps } from './run-once-props';
 
-/** `RunOnceProps` with all defaults applied. */
+/** `JobProps` with all defaults applied. */
 export interface ResolvedJob {
   readonly program: Program;
   readonly run: RunProps;
+}
+
+/** The defaults that depend on the construct. */
+interface JobRole extends Pick<ProgramRole, 'isOneOff' | 'keepsTemplate'> {
+  readonly deadline?: Duration;
 }
 
 /** The settings that depend on the construct. */
@@ -27,36 +32,24 @@ interface JobOptions {
 
 /** For the suffixes of `<name>-binding-<target>`, of `<name>-<digest>`, and of the Jobs of a CronJob. */
 const RESERVED_FOR_DERIVED_NAMES = 11;
-const DEADLINE = Duration.hours(1);
-const RETRIES = 3;
+/** The default `deadline` of all jobs but migrations. */
+export const DEADLINE = Duration.hours(1);
 /** The exit code of a Job reports its result, and linters require no probes for it. */
 const NO_PROBES: ResolvedHealth = { startSeconds: 0, exemptions: [] };
 
 /** Checks the props that all jobs have, and reports the errors of independent props together. */
-export function resolveJob(scope: Construct, id: string, props: RunOnceProps, kind: 'Job' | 'CronJob'): ResolvedJob {
+export function resolveJob(scope: Construct, id: string, props: JobProps, role: JobRole = {}): ResolvedJob {
   const check = new Check(scope);
-  const keepsTemplate = kind === 'Job' && props.rerunOnUpgrade !== true;
-  const { runtimeDefaults = Defaults.valueFor(scope, 'runtimeDefaults') ?? !keepsTemplate } = props;
-  if (keepsTemplate && props.runtimeDefaults === undefined) {
-    Defaults.noteUse(scope, 'runtimeDefaults');
-  }
   const program = new Program(scope, id, props, {
-    component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), runsOnce: kind === 'Job',
-    keepsTemplate, lacksRuntimeDefaults: !runtimeDefaults,
+    component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), ...role,
   });
-  const { deadline = DEADLINE, retries = RETRIES, keepFor, rerunOnUpgrade = false } = props;
+  const { deadline = role.deadline, retries = 0, keepFor } = props;
   const [, deadlineSeconds, keepForSeconds, policy] = check.all(
     () => program.validate(),
-    () => check.secondsFrom('deadline', deadline, 1),
+    () => deadline === undefined ? undefined : check.secondsFrom('deadline', deadline, 1),
     () => keepFor && check.seconds('keepFor', keepFor),
     () => resolveJobPolicy(check, { ...props, retries }, program),
     () => check.integer('retries', retries, 0),
-    () => check.boolean('rerunOnUpgrade', rerunOnUpgrade),
-    () => check.that(kind === 'Job' || rerunOnUpgrade !== true,
-      'rerunOnUpgrade is only for a OneOffJob or a Migration, as other jobs always get the current defaults: leave it out'),
-    () => check.boolean('runtimeDefaults', runtimeDefaults),
-    () => check.that(runtimeDefaults || props.security?.passwdFile !== true,
-      'security.passwdFile is one of the defaults that runtimeDefaults turns on: set that too'),
   );
   return { program, run: { deadlineSeconds, retries, keepForSeconds, policy } };
 }
@@ -83,7 +76,7 @@ function excludeFromPruning(job: any): void {
 const RECONCILERS = new Map([['argoCd', 'Argo CD\'s self-heal'], ['flux', 'Flux']]);
 
 /** Warns of `keepFor` of a Job if an `Ordering` shows that a tool applies the manifests continuously. */
-export function warnOfKeepFor(check: Check, { keepFor }: RunOnceProps, ordering?: { readonly _displayName: string }): void {
+export function warnOfKeepFor(check: Check, { keepFor }: JobProps, ordering?: { readonly _displayName: string }): void {
   const tool = ordering && RECONCILERS.get(ordering._displayName);
   if (keepFor !== undefined && tool !== undefined) {
     check.warn('job-runs-again', `keepFor deletes the Job, and each time ${tool} runs it again: leave it out`);

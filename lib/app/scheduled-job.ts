@@ -4,8 +4,8 @@ import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { IWorkload, JobWorkload, RepeatProps, checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
-import { createJob, resolveJob } from './run-once';
-import type { RunOnceProps } from './run-once-props';
+import { DEADLINE, createJob, resolveJob } from './run-once';
+import type { JobProps } from './run-once-props';
 
 /** What happens when a run is due while the previous run is still active. */
 export enum ConcurrencyPolicy {
@@ -17,22 +17,8 @@ export enum ConcurrencyPolicy {
   ALLOW = 'Allow',
 }
 
-/**
- * What happens when a run is due while the previous run is still active.
- *
- * @deprecated use `ConcurrencyPolicy`
- */
-export enum Overlap {
-  /** The new run is skipped. */
-  FORBID = 'Forbid',
-  /** The previous run is stopped. */
-  REPLACE = 'Replace',
-  /** Both run at the same time. */
-  ALLOW = 'Allow',
-}
-
 /** Props of a `ScheduledJob`. */
-export interface ScheduledJobProps extends RunOnceProps {
+export interface ScheduledJobProps extends JobProps {
   /**
    * The cron schedule: minute, hour, day of the month, month and day of the week, as in `30 2 * * *`, or a macro such
    * as `@daily`. For a `Cron` of cdk8s, pass its `expressionString`.
@@ -66,22 +52,6 @@ export interface ScheduledJobProps extends RunOnceProps {
    * @default false
    */
   readonly suspend?: boolean;
-
-  /**
-   * What happens when a run is due while the previous run is still active.
-   *
-   * @default - see `concurrencyPolicy`
-   * @deprecated use `concurrencyPolicy`
-   */
-  readonly overlap?: Overlap;
-
-  /**
-   * Whether the CronJob is suspended.
-   *
-   * @default - see `suspend`
-   * @deprecated use `suspend`
-   */
-  readonly suspended?: boolean;
 
   /**
    * The number of successful Jobs that are kept.
@@ -125,7 +95,7 @@ export class ScheduledJob extends Construct implements IWorkload {
     super(checkScope(scope, id), id);
     const check = new Check(this);
     const props = check.constructProps(given, 'ScheduledJobProps', new.target !== ScheduledJob);
-    const [job, repeat] = check.all(() => resolveJob(this, id, props, 'CronJob'), () => resolveCronSettings(check, props));
+    const [job, repeat] = check.all(() => resolveJob(this, id, props, { deadline: DEADLINE }), () => resolveCronSettings(check, props));
     check.that(job.program.exclusiveVolume === undefined || props.concurrencyPolicy !== ConcurrencyPolicy.ALLOW,
       `${job.program.exclusiveVolume} can be mounted on only one node at a time, but runs may be concurrent: make it shared, or give another concurrencyPolicy`);
     this.workload = createJob(this, job, { repeat });

@@ -2,7 +2,7 @@ import type { Construct } from 'constructs';
 import { ResolvedSnapshotBackup, resolveSnapshotBackup, warnDuringRestore } from '../backup';
 import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
-import { checkSnapshotSource, needsBackup } from '../pod/storage';
+import { checkSnapshotSource, warnOfMissingBackup } from '../pod/storage';
 import {
   Metrics, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
   checkServicePorts, checkSomeRemain, checkVerticalScaling, dataMetrics, toServicePort, tolerated, warnOfMissingMetrics,
@@ -50,8 +50,9 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
     return { health, update };
   }
   const backupMetrics = dataMetrics(app, backup?.metrics ?? props.metrics);
-  check.should(backup !== undefined || !needsBackup(app), 'missing-backup',
-    'its volumes have no backup: add backup: { store: BackupStore.snapshots() }');
+  if (backup === undefined) {
+    warnOfMissingBackup(app, 'its volumes have no backup: add backup: { store: BackupStore.snapshots() }');
+  }
   warnOfMissingMetrics(app, backupMetrics, 'in backup');
   return { health, update, backup, backupMetrics, restoreFrom };
 }

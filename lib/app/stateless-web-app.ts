@@ -11,13 +11,12 @@ import {
   checkAdoptedService, checkAppMetrics, checkVerticalScaling, connectionTo, emitAutoscaler, emitEventScaling, emitVerticalScaling, resolveRollout,
   resolveScale, scaleExemptions,
 } from '../workload';
-import type { DeprecatedWebAppProps } from './deprecated-web-app-props';
 import { warnOfDefaultProbes } from './known-images';
 import { Program } from './program';
 import type { ProgramProps } from './program-props';
 
 /** Props of a `StatelessWebApp`. */
-export interface StatelessWebAppProps extends ProgramProps, DeprecatedWebAppProps {
+export interface StatelessWebAppProps extends ProgramProps {
   /** The port that the app listens on (`containerPort`). The Service forwards to it, by default from port 80. */
   readonly port: number;
 
@@ -144,18 +143,6 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public readonly ownServiceAccount?: ApiObject;
   /** The PodDisruptionBudget. Undefined for a single pod in `Stage.DEVELOPMENT`. */
   public readonly podDisruptionBudget?: ApiObject;
-  /**
-   * The ServiceAccount of the pods. Despite its type, it is undefined with `Account.existing()`.
-   *
-   * @deprecated use `ownServiceAccount`, which is optional
-   */
-  public readonly serviceAccount: ApiObject;
-  /**
-   * The PodDisruptionBudget. Despite its type, it is undefined for a single pod in `Stage.DEVELOPMENT`.
-   *
-   * @deprecated use `podDisruptionBudget`, which is optional
-   */
-  public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the pods, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
   /** The HorizontalPodAutoscaler or KEDA's ScaledObject, if there is one. */
@@ -176,8 +163,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public constructor(scope: Construct, id: string, given: StatelessWebAppProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.constructProps(given, 'StatelessWebAppProps', new.target !== StatelessWebApp,
-      { health: Health.of, rollout: Rollout.rolling });
+    const props = check.constructProps(given, 'StatelessWebAppProps', new.target !== StatelessWebApp);
     const program = new Program(this, id, props, {
       component: 'web', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: PRE_STOP_SLEEP, adopted: props.adopt, container: this._container,
     });
@@ -200,8 +186,6 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.node.defaultChild = this.deployment;
     this.ownServiceAccount = this.workload.serviceAccount;
     this.podDisruptionBudget = this.workload.disruptionBudget;
-    this.serviceAccount = this.workload.serviceAccount!;
-    this.disruptionBudget = this.workload.disruptionBudget!;
     this.networkPolicy = this.workload.networkPolicy;
 
     this.service = emitService(this, this.name, this.labels, service);

@@ -124,7 +124,7 @@ function identityOf(
     `${prop}.account must be only a cloud identity, got an existing ServiceAccount or rights: use one such as Account.aws(), without rights`);
   const types = storeTypesOf(identity);
   if (types.length > 0 && !types.includes(type)) {
-    check.warn('identity-of-other-cloud',
+    throw check.error(
       `${prop}.account is an identity for BackupStore.${types[0]}(), and gives no access to `
       + `BackupStore.${type}(): use an identity of the store's cloud, or credentials`);
   }

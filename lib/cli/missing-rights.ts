@@ -2,9 +2,6 @@ const LIST = 'docs/how-to/teams.md#what-needs-the-clusters-administrator';
 
 /** The refusals that the administrator of a namespace meets, each with the way out. */
 const ADVICE: [refusal: RegExp, advice: string][] = [
-  [/Resources:\["statefulsets\/status"\]/,
-    'The ClusterRole admin can\'t grant statefulsets/status and cronjobs/status. Set edition or namespaceAdmin: true '
-    + 'in PatternDefaults, or ask the cluster\'s administrator for the right to patch these two.'],
   [/cannot (get|create|patch) resource "(namespaces|priorityclasses|storageclasses|volumeattributesclasses)"/,
     'Namespaces, PriorityClasses and StorageClasses belong to the cluster\'s administrator. Refer to existing ones by '
     + `their names, as a project of init --namespace-only does (${LIST}).`],

@@ -7,7 +7,7 @@ import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
 import { noteOrigin } from './origins';
 import { quote } from './quote';
-import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
+import { StructName, checkStruct } from './struct-check';
 import { hasToken, resolveTokens } from './tokens';
 import { ValidationError } from './validation-error';
 import { warn } from './warning';
@@ -118,22 +118,16 @@ export class Check {
 
   /**
    * Checks a struct and returns a frozen copy. Rejects `null`, which is usually a failed lookup and would otherwise be ignored silently. With the
-   * name of its `struct`, also warns of unknown props at any depth and removes them, and moves
-   * deprecated props to their replacements.
+   * name of its `struct`, also rejects unknown props at any depth.
    */
-  public props<T>(prop: string, value: T, struct?: StructName, factories?: Factories): T {
-    return this.struct(prop, value, struct, { factories });
-  }
-
-  /** Like `props`, but rejects unknown props. Only for input in which no release has accepted them. */
-  public exactProps<T>(prop: string, value: T, struct: StructName): T {
-    return this.struct(prop, value, struct, { isExact: true });
+  public props<T>(prop: string, value: T, struct?: StructName): T {
+    return this.struct(prop, value, struct);
   }
 
   /** Like `props`, for those of a public construct. A subclass may pass additional props of its own. */
-  public constructProps<T>(value: T, struct: StructName, isSubclass: boolean, factories?: Factories): T {
+  public constructProps<T>(value: T, struct: StructName, isSubclass: boolean): T {
     noteOrigin(this.scope as Construct);
-    return this.struct('props', value, struct, { factories, isSubclass });
+    return this.struct('props', value, struct, isSubclass);
   }
 
   /** Like `props`, for an optional struct: returns `{}` for `undefined`. */
@@ -324,20 +318,18 @@ export class Check {
     this.that(!AMBIGUOUS_PATH.test(value), () => `${prop} must be a path without '//', '/./', '/../' and '%2F', got ${quote(value)}`);
   }
 
-  private struct<T>(prop: string, value: T, struct: StructName | undefined, options: StructOptions): T {
+  private struct<T>(prop: string, value: T, struct: StructName | undefined, isSubclass = false): T {
     const state: Copying = { parents: [], hasNull: false };
     const copy = this.read(prop, state, value);
     if (copy === undefined) {
       throw this.error(`${prop} must be an object such as { name: value }, got ${quote(value)}`);
     }
     const path = prop === 'props' ? '' : prop;
-    if (state.hasNull) {
-      // unknown props may have any value
-      const known = struct ? checkStruct(this, path, copy, struct, { ...options, keepsDeprecated: true }) : copy;
-      const at = findNull(known, new Set());
-      this.that(at === undefined, `${`${path}${at}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
-    }
-    return struct === undefined ? copy : checkStruct(this, path, copy, struct, options);
+    const known = struct === undefined ? copy : checkStruct(this, path, copy, struct, isSubclass);
+    // the props of a subclass may have any value
+    const at = state.hasNull ? findNull(known, new Set()) : undefined;
+    this.that(at === undefined, () => `${`${path}${at}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
+    return known;
   }
 
   /** Copies a plain object. A getter may throw. */

@@ -3,15 +3,12 @@ import { setOwn } from './collections';
 import { Slot } from './slot';
 
 const SCOPE_DEFAULTS = new Slot<ScopeDefaults>('defaults');
-const EDITION = new Slot<ScopeDefaults>('defaults.edition');
 const INSTANCE = new Slot<Defaults>('defaults.instance');
 
 /** The defaults that are set on one scope, by group and field. */
 interface ScopeDefaults {
   readonly scope: IConstruct;
   readonly groups: { [group: string]: { [field: string]: unknown } };
-  /** The name of the edition that they are from. */
-  readonly edition?: string;
 }
 
 /** A resolved value and its source. */
@@ -25,13 +22,11 @@ export interface Origin {
   readonly scope?: IConstruct;
   /** The fact of the cluster profile that the value follows from. */
   readonly fact?: string;
-  /** The edition that the value is from. */
-  readonly edition?: string;
 }
 
 /**
- * The defaults that a construct inherits from its scopes. For each field, the construct's props take precedence, then the nearest scope, and then
- * the edition. Each folder of the library reads its own groups of fields. `PatternDefaults` validates the values before it sets them.
+ * The defaults that a construct inherits from its scopes. For each field, the construct's props take precedence, and then the nearest scope.
+ * Each folder of the library reads its own groups of fields. `PatternDefaults` validates the values before it sets them.
  */
 export class Defaults {
   /** Returns the defaults of a construct. They can't be changed after this call. */
@@ -52,7 +47,7 @@ export class Defaults {
   /** Like `valueFor`, with its source. */
   public static originOf(construct: IConstruct, name: string): Origin | undefined {
     const found = inheritedBy(construct).find(({ groups }) => name in groups);
-    return found && { prop: name, value: found.groups[name][name], from: 'inherited', scope: found.scope, edition: found.edition };
+    return found && { prop: name, value: found.groups[name][name], from: 'inherited', scope: found.scope };
   }
 
   /** Records for a construct that a prop follows from a default of `valueFor`, if that is set. */
@@ -61,6 +56,11 @@ export class Defaults {
     if (origin !== undefined) {
       Defaults.of(construct).origins.push(() => [{ ...origin, prop, value: value ?? origin.value }]);
     }
+  }
+
+  /** Records for a construct that the library has chosen a value. */
+  public static noteChoice(construct: IConstruct, prop: string, value: unknown): void {
+    Defaults.of(construct).origins.push(() => [{ prop, value, from: 'library' }]);
   }
 
   /** Returns the first construct in a scope that has read its defaults. */
@@ -86,12 +86,6 @@ export class Defaults {
       fields[field] = value;
     }
     return isNew;
-  }
-
-  /** Replaces defaults of the library for a scope. Each value is the only field of its group. */
-  public static setEdition(scope: IConstruct, edition: string, values: object): void {
-    const groups = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { [name]: value }]));
-    EDITION.set(scope, { scope, groups, edition });
   }
 
   /** The sources of resolved values, computed on demand. */
@@ -138,11 +132,9 @@ export class Defaults {
   }
 }
 
-/** Returns the defaults of all scopes, the nearest first, and last those of the nearest edition. */
+/** Returns the defaults of all scopes, the nearest first. */
 function inheritedBy(construct: IConstruct): ScopeDefaults[] {
-  const { scopes } = construct.node;
-  const [stated, editions] = [SCOPE_DEFAULTS, EDITION].map((slot) => scopes.flatMap((scope) => slot.get(scope) ?? []).reverse());
-  return [...stated, ...editions.slice(0, 1)];
+  return construct.node.scopes.flatMap((scope) => SCOPE_DEFAULTS.get(scope) ?? []).reverse();
 }
 
 /** Like `Object.assign`, but a field that is `undefined` must not override a default. */

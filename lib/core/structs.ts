@@ -6,8 +6,6 @@ export interface Struct {
   readonly required?: readonly string[];
   /** Props that are structs themselves, or lists of structs; with `{}`, maps of structs. */
   readonly struct?: { readonly [prop: string]: string };
-  /** Deprecated props, and where each is today. */
-  readonly moved?: { readonly [prop: string]: string };
 }
 
 export const STRUCTS = {
@@ -37,9 +35,8 @@ export const STRUCTS = {
     struct: { service: 'AdoptedService' },
   },
   Alert: {
-    props: ['name', 'expr', 'summary', 'description', 'runbookUrl', 'pendingPeriod', 'lasting', 'severity'],
+    props: ['name', 'expr', 'summary', 'description', 'runbookUrl', 'pendingPeriod', 'severity'],
     required: ['name', 'expr', 'summary'],
-    moved: { lasting: 'pendingPeriod' },
   },
   AmbientMeshOptions: {
     props: ['waypoints'],
@@ -60,7 +57,7 @@ export const STRUCTS = {
     props: ['ingressClass', 'cidrs', 'internal', 'group'],
   },
   AwsEbsAttributes: {
-    props: ['volumeType', 'iops', 'throughput', 'name'],
+    props: ['volumeType', 'iops', 'throughput'],
   },
   AwsEbsOptions: {
     props: ['name', 'retain', 'parameters', 'volumeType', 'iops', 'throughput', 'autoMode', 'kmsKeyId'],
@@ -114,16 +111,15 @@ export const STRUCTS = {
   BootstrapJobProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'toolsImage',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'toolsImage',
     ],
     required: ['image'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull' },
   },
   BrokerAccount: {
     props: ['name', 'credentials'],
@@ -140,19 +136,14 @@ export const STRUCTS = {
   CloudNativePgDatabaseProps: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
-      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'dataImport', 'imageName',
-      'operatorPods', 'importFrom',
+      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'storage',
+      'databases', 'pooler', 'dataImport', 'imageName', 'operatorPods', 'importFrom',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
       storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler', dataImport: 'DataImport',
-    },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
     },
   },
   CloudNativePgPooler: {
@@ -188,10 +179,9 @@ export const STRUCTS = {
     props: ['name', 'env', 'networkOnly', 'proxy'],
   },
   ControllerSpec: {
-    props: ['programs', 'config', 'want', 'env', 'passwords', 'rights', 'recallsMembers'],
+    props: ['programs', 'config', 'env', 'passwords', 'rights', 'recallsMembers'],
     required: ['programs'],
     struct: { rights: 'Right' },
-    moved: { want: 'config' },
   },
   CronTriggerProps: {
     props: ['start', 'end', 'timeZone', 'desiredReplicas'],
@@ -212,17 +202,6 @@ export const STRUCTS = {
   DatabaseUser: {
     props: ['name', 'privileges', 'credentials', 'connectionLimit', 'searchPath'],
     required: ['name', 'privileges'],
-  },
-  DeprecatedWebAppProps: {
-    props: [
-      'user', 'imagePullPolicy', 'partOf', 'preStopSleep', 'drain', 'terminationGrace', 'startup', 'readiness', 'liveness',
-      'progressDeadline',
-    ],
-    moved: {
-      user: 'security.user', imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf', preStopSleep: 'lifecycle.preStopSleep',
-      drain: 'lifecycle.shutdownTimeout', terminationGrace: 'lifecycle.terminationGrace', startup: 'health.startup',
-      readiness: 'health.readiness', liveness: 'health.liveness', progressDeadline: 'rollout.progressDeadline',
-    },
   },
   DnsResolver: {
     props: ['peer', 'ports', 'onNode'],
@@ -263,7 +242,7 @@ export const STRUCTS = {
     required: ['reason'],
   },
   ExplainedValue: {
-    props: ['path', 'prop', 'value', 'source', 'scope', 'fact', 'edition'],
+    props: ['path', 'prop', 'value', 'source', 'scope', 'fact'],
     required: ['path', 'prop', 'value', 'source'],
   },
   ExposureProps: {
@@ -353,6 +332,19 @@ export const STRUCTS = {
   IssuerOptions: {
     props: ['issuerKind', 'issuerGroup'],
   },
+  JobProps: {
+    props: [
+      'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions',
+    ],
+    required: ['image'],
+    struct: {
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
+      init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
+    },
+  },
   KafkaTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'bootstrapServers', 'consumerGroup', 'topic', 'lagThreshold'],
     required: ['bootstrapServers', 'consumerGroup', 'lagThreshold'],
@@ -372,18 +364,14 @@ export const STRUCTS = {
   KeyValueStoreProps: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
-      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'accounts',
+      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'storage',
+      'accounts',
     ],
     required: ['engine'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
       storage: 'MemberStorage', accounts: 'KeyValueAccount',
-    },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
     },
   },
   KeyValueSupport: {
@@ -394,17 +382,15 @@ export const STRUCTS = {
     required: ['instance', 'component'],
   },
   Lifecycle: {
-    props: ['preStopSleep', 'preStopCommand', 'shutdownTimeout', 'drain', 'terminationGrace', 'postStart'],
-    moved: { drain: 'shutdownTimeout' },
+    props: ['preStopSleep', 'preStopCommand', 'shutdownTimeout', 'terminationGrace', 'postStart'],
   },
   LoadBalancerExposure: {
     props: ['sourceRanges', 'ports', 'peer', 'loadBalancerClass', 'internal', 'externalTrafficPolicy', 'name', 'annotations'],
     required: ['sourceRanges'],
   },
   MemberFolder: {
-    props: ['name', 'path', 'files', 'reloadable', 'readAnew'],
+    props: ['name', 'path', 'files', 'reloadable'],
     required: ['name', 'path', 'files'],
-    moved: { readAnew: 'reloadable' },
   },
   MemberMetrics: {
     props: ['port', 'path', 'alerts', 'panels', 'exporter'],
@@ -427,18 +413,14 @@ export const STRUCTS = {
   MessageBrokerProps: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
-      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'accounts',
+      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'storage',
+      'accounts',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
       storage: 'MemberStorage', accounts: 'BrokerAccount',
-    },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
     },
   },
   Metadata: {
@@ -451,17 +433,15 @@ export const STRUCTS = {
   MigrationProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'before', 'after', 'ordering', 'singleAttempt',
-      'toolsImage',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'before', 'after', 'ordering', 'toolsImage',
     ],
     required: ['image'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull' },
   },
   MysqlConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'database', 'sslMode', 'ca'],
@@ -506,15 +486,13 @@ export const STRUCTS = {
   },
   PatternDefaultsProps: {
     props: [
-      'edition', 'backup', 'metrics', 'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'pull', 'labels', 'requiredLabels',
-      'scheduling', 'resources', 'sizes', 'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'namespaceAdmin',
-      'cluster', 'strict',
+      'backup', 'metrics', 'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'labels', 'requiredLabels', 'scheduling', 'resources',
+      'sizes', 'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
     ],
     struct: {
-      backup: 'ClusterBackup', imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults',
-      sizes: 'Resources{}', security: 'Security', apiServer: 'ApiServer',
+      backup: 'ClusterBackup', imagePull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',
+      security: 'Security', apiServer: 'ApiServer',
     },
-    moved: { pull: 'imagePull' },
   },
   PerPodOptions: {
     props: ['name', 'storageClass', 'expansion', 'subPath'],
@@ -544,8 +522,7 @@ export const STRUCTS = {
     required: ['host', 'pods', 'ports'],
   },
   PortOptions: {
-    props: ['servicePort', 'internal', 'amongPods'],
-    moved: { amongPods: 'internal' },
+    props: ['servicePort', 'internal'],
   },
   PostgresExtension: {
     props: ['name', 'databases', 'schema', 'version', 'preloadLibrary'],
@@ -583,15 +560,14 @@ export const STRUCTS = {
   ProgramProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates',
     ],
     required: ['image'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull' },
   },
   PrometheusOptions: {
     props: ['port', 'path', 'tls', 'interval', 'peer', 'labels', 'alerts', 'alertLabels', 'dashboard'],
@@ -688,8 +664,8 @@ export const STRUCTS = {
   ReplicatedDatabaseProps: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
-      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'dataImport',
+      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'storage',
+      'databases', 'pooler', 'dataImport',
     ],
     required: ['engine', 'storage'],
     struct: {
@@ -697,42 +673,28 @@ export const STRUCTS = {
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
       storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler', dataImport: 'DataImport',
     },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
-    },
   },
   ReplicatedWorkloadOptions: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf',
     ],
     required: ['engine'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
     },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
-    },
   },
   ReplicatedWorkloadProps: {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
-      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage',
+      'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'storage',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
       storage: 'MemberStorage',
-    },
-    moved: {
-      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
-      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
     },
   },
   ResourceDefaults: {
@@ -775,16 +737,15 @@ export const STRUCTS = {
   RunOnceProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade',
     ],
     required: ['image'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull' },
   },
   S3ConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'tls', 'pathStyle'],
@@ -806,25 +767,23 @@ export const STRUCTS = {
   ScheduledJobProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'schedule', 'timeZone', 'concurrencyPolicy',
-      'startingDeadline', 'suspend', 'overlap', 'suspended', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'schedule', 'timeZone', 'concurrencyPolicy', 'startingDeadline', 'suspend',
+      'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
     ],
     required: ['image', 'schedule'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull', overlap: 'concurrencyPolicy', suspended: 'suspend' },
   },
   Scheduling: {
     props: [
-      'priorityClass', 'nodeSelector', 'nodeLabels', 'tolerations', 'zones', 'hostSpread', 'runtimeClass', 'architecture', 'zoneSpread',
-      'nodeAffinity', 'podAffinity', 'podAntiAffinity', 'schedulerName',
+      'priorityClass', 'nodeSelector', 'tolerations', 'zones', 'hostSpread', 'runtimeClass', 'architecture', 'zoneSpread', 'nodeAffinity',
+      'podAffinity', 'podAntiAffinity', 'schedulerName',
     ],
     struct: { nodeAffinity: 'NodeAffinity', podAffinity: 'PodAffinity', podAntiAffinity: 'PodAffinity' },
-    moved: { nodeLabels: 'nodeSelector' },
   },
   ScrapeTls: {
     props: ['ca', 'serverName'],
@@ -853,8 +812,7 @@ export const STRUCTS = {
     required: ['host'],
   },
   ServiceOptions: {
-    props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'stickyFor', 'headless', 'trafficDistribution', 'annotations'],
-    moved: { stickyFor: 'sessionAffinityTimeout' },
+    props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'headless', 'trafficDistribution', 'annotations'],
   },
   SidecarMeshOptions: {
     props: ['controlPlane'],
@@ -885,36 +843,29 @@ export const STRUCTS = {
   StatefulAppProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'members', 'health', 'ports', 'podManagementPolicy', 'updateStrategy', 'quorum',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'members', 'health', 'ports', 'podManagementPolicy', 'updateStrategy', 'quorum',
       'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'backup', 'restoreFrom', 'adopt', 'verticalScaling',
     ],
     required: ['image', 'members', 'health'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', backup: 'SnapshotBackup',
       restoreFrom: 'SnapshotSource', adopt: 'AdoptedStatefulSet', verticalScaling: 'VerticalScaling',
     },
-    moved: { pull: 'imagePull' },
   },
   StatelessWebAppProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'user', 'imagePullPolicy', 'partOf', 'preStopSleep', 'drain', 'terminationGrace',
-      'startup', 'readiness', 'liveness', 'progressDeadline', 'port', 'ports', 'service', 'health', 'rollout', 'replicas', 'autoscaling',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'port', 'ports', 'service', 'health', 'rollout', 'replicas', 'autoscaling',
       'maxUnavailable', 'expose', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
     required: ['image', 'port'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', service: 'ServiceOptions',
       autoscaling: 'Autoscaling', adopt: 'AdoptedWebApp', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling',
-    },
-    moved: {
-      pull: 'imagePull', user: 'security.user', imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
-      preStopSleep: 'lifecycle.preStopSleep', drain: 'lifecycle.shutdownTimeout', terminationGrace: 'lifecycle.terminationGrace',
-      startup: 'health.startup', readiness: 'health.readiness', liveness: 'health.liveness', progressDeadline: 'rollout.progressDeadline',
     },
   },
   StaticSiteProps: {
@@ -922,14 +873,13 @@ export const STRUCTS = {
       'image', 'folder', 'files', 'singlePage', 'notFoundPage', 'cacheForever', 'headers', 'redirects', 'basePath', 'cleanUrls',
       'contentTypes', 'pathHeaders', 'accessLog', 'noSecrets', 'sessionAffinityTimeout', 'name', 'replicas', 'autoscaling', 'eventScaling',
       'externalScaling', 'verticalScaling', 'maxUnavailable', 'rollout', 'expose', 'resources', 'security', 'scheduling', 'imagePull',
-      'pull', 'metadata',
+      'metadata',
     ],
     required: ['image'],
     struct: {
       autoscaling: 'Autoscaling', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling', resources: 'Resources',
-      security: 'Security', scheduling: 'Scheduling', imagePull: 'ImagePull', pull: 'ImagePull', metadata: 'Metadata',
+      security: 'Security', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata',
     },
-    moved: { pull: 'imagePull' },
   },
   StorageClassOptions: {
     props: ['name', 'retain', 'parameters'],
@@ -975,16 +925,15 @@ export const STRUCTS = {
   WorkerProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
-      'tty', 'shareProcessNamespace', 'readinessGates', 'replicas', 'autoscaling', 'queueScaling', 'singleton', 'maxUnavailable', 'ports',
+      'scheduling', 'dns', 'account', 'imagePull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin', 'tty',
+      'shareProcessNamespace', 'readinessGates', 'replicas', 'autoscaling', 'queueScaling', 'singleton', 'maxUnavailable', 'ports',
       'health', 'rollout', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
     required: ['image'],
     struct: {
-      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', autoscaling: 'Autoscaling',
       queueScaling: 'QueueScaling', adopt: 'AdoptedPods', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling',
     },
-    moved: { pull: 'imagePull' },
   },
 } as const satisfies { readonly [name: string]: Struct };

@@ -21,22 +21,25 @@ export function warn(scope: IConstruct, id: WarningId, message: string, isAdviso
  * Like `warn`, for code that runs during the synthesis, which must not change the tree: it adds neither metadata nor a
  * validation. In a strict scope, `WarningReview` reports the error.
  */
-export function warnNow(scope: IConstruct, id: WarningId, message: string): void {
-  const errors = Warnings.of(scope).addLate(id, message);
+export function warnNow(scope: IConstruct, id: WarningId, message: string, isAdvisory?: boolean): void {
+  throwIfReviewed(scope, Warnings.of(scope).addLate(id, message, isAdvisory));
+}
+
+/** Like `warnNow`, for input that can't work: it fails the synthesis together with all other errors. */
+export function rejectNow(scope: IConstruct, message: string): void {
+  throwIfReviewed(scope, Warnings.of(scope).addLateError(message));
+}
+
+/** The app has changed since its first synthesis, and no validation may follow. */
+function throwIfReviewed(scope: IConstruct, errors: string[]): void {
   if (errors.length > 0 && Warnings.of(scope.node.root).areComplete) {
-    // the app has changed since its first synthesis, and no validation may follow
     throw new ValidationError(errors.map((error) => `[${scope.node.path}] ${error}`));
   }
 }
 
-/** Whether the omission of a setting causes this warning, which it can only in production. */
-export function isRequired(scope: IConstruct, id: WarningId): boolean {
-  return isOfProduction(scope, id) && Defaults.valueFor<string>(scope, 'stage') === 'production';
-}
-
-/** Whether a scope would require the setting of this warning if it were in production. */
-export function isOfProduction(scope: IConstruct, id: WarningId): boolean {
-  return Defaults.valueFor<WarningId[]>(scope, 'omissionsInProduction')?.includes(id) ?? false;
+/** Whether a scope is in the stage production, which must have backups and alerts. */
+export function isProduction(scope: IConstruct): boolean {
+  return Defaults.valueFor<string>(scope, 'stage') === 'production';
 }
 
 /** Runs a check during the synthesis, when all constructs and patches are known. It reports by `warnNow`. */
@@ -55,9 +58,10 @@ export class Warnings {
     return WARNINGS.ensure(construct, () => new Warnings(construct));
   }
 
-  /** Returns the errors that the warnings of `warnNow` are in a strict scope. */
+  /** Returns the errors of `rejectNow`, and those that the warnings of `warnNow` are in a strict scope. */
   public static lateErrorsOf(construct: IConstruct): string[] {
-    return WARNINGS.get(construct)?.late.flatMap((report) => report()) ?? [];
+    const warnings = WARNINGS.get(construct);
+    return warnings ? [...warnings.rejected, ...warnings.late.flatMap((report) => report())] : [];
   }
 
   /** For the root: whether all warnings of the app were raised in advance, so that validations have reported them. */
@@ -65,6 +69,7 @@ export class Warnings {
 
   private readonly raised = new Map<string, WarningId>();
   private readonly acknowledged = new Set<WarningId>();
+  private readonly rejected = new Set<string>();
   private readonly late: (() => string[])[] = [];
   /** For a chart: the messages that were printed for all of its constructs. */
   private readonly shared = new Set<string>();
@@ -85,13 +90,20 @@ export class Warnings {
   }
 
   /** Like `add`, but reports the warning at once. Returns its error in a strict scope. */
-  public addLate(id: WarningId, message: string): string[] {
+  public addLate(id: WarningId, message: string, isAdvisory?: boolean): string[] {
     if (this.raised.has(message)) {
       return [];
     }
-    const report = this.raise(id, message);
+    const report = this.raise(id, message, isAdvisory);
     this.late.push(report);
     return report();
+  }
+
+  /** Adds an error that neither `strict` nor an acknowledgement accepts. Returns it, unless the construct already has it. */
+  public addLateError(message: string): string[] {
+    const errors = this.rejected.has(message) ? [] : [message];
+    this.rejected.add(message);
+    return errors;
   }
 
   /** Accepts the warnings with this id in the scope. Returns false if the scope accepts them already. */
@@ -111,7 +123,7 @@ export class Warnings {
     let isPrinted = false;
     return () => {
       if (this.isStrict && !isAdvisory) {
-        return [`strict: ${message}`];
+        return [message];
       }
       if (!isPrinted) {
         isPrinted = true;
@@ -145,7 +157,7 @@ export class Warnings {
   }
 
   private get isStrict(): boolean {
-    return Defaults.valueFor(this.construct, STRICT) === true;
+    return Defaults.valueFor(this.construct, STRICT) ?? true;
   }
 
   private isAcknowledged(id: WarningId): boolean {

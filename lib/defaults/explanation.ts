@@ -35,13 +35,6 @@ export interface ExplainedValue {
    * @default - the value isn't from a profile
    */
   readonly fact?: string;
-
-  /**
-   * The edition that the value is from, such as `2027`.
-   *
-   * @default - the value isn't from an edition
-   */
-  readonly edition?: string;
 }
 
 const SOURCES = { given: ValueSource.PROP, inherited: ValueSource.DEFAULTS, library: ValueSource.LIBRARY };
@@ -52,7 +45,7 @@ export class Explanation {
    * @internal
    */
   public static _of(construct: Construct): Explanation {
-    return new Explanation(construct.node.findAll().flatMap((one) => [...editionOrigins(one), ...Defaults.originsOf(one)]
+    return new Explanation(construct.node.findAll().flatMap((one) => Defaults.originsOf(one)
       .map((origin) => explained(one.node.path, origin))));
   }
 
@@ -67,22 +60,16 @@ export class Explanation {
   }
 }
 
-/** The defaults of an edition that apply to its scope as a whole, and not to single constructs. */
-function editionOrigins(scope: Construct): Origin[] {
-  return Defaults.setOn(scope, 'edition') ? ['strict', 'separatePrograms', 'namespaceAdmin'].flatMap((name) => Defaults.originOf(scope, name) ?? []) : [];
+function explained(path: string, { prop, value, from, scope, fact }: Origin): ExplainedValue {
+  return { path, prop, value: format(value), source: SOURCES[from], scope: scope?.node.path, fact };
 }
 
-function explained(path: string, { prop, value, from, scope, fact, edition }: Origin): ExplainedValue {
-  return { path, prop, value: format(value), source: SOURCES[from], scope: scope?.node.path, fact, ...edition && { edition } };
-}
-
-function describeSource({ source, scope, fact, edition }: ExplainedValue): string {
-  const defaults = edition === undefined ? 'the defaults' : `the edition ${edition}`;
+function describeSource({ source, scope, fact }: ExplainedValue): string {
   switch (source) {
     case ValueSource.PROP:
       return 'from its props';
     case ValueSource.DEFAULTS:
-      return `from ${fact === undefined ? defaults : `${fact} in the cluster profile`} of ${scope === '' ? 'the app' : scope}`;
+      return `from ${fact === undefined ? 'the defaults' : `${fact} in the cluster profile`} of ${scope === '' ? 'the app' : scope}`;
     case ValueSource.LIBRARY:
       return 'the default of the library';
   }

@@ -7,7 +7,6 @@ import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling
 import { StorageClass } from '../pod/storage';
 import { Metrics } from '../workload';
 import { ClusterProfile } from './cluster-profile';
-import { Edition } from './edition';
 import type { PatternDefaultsProps } from './pattern-defaults-props';
 import { Groups, Stage, groupsOfStage } from './stage';
 
@@ -25,10 +24,7 @@ const KINDS = propsOf('ResourceDefaults');
 const BACKUP = ['store', 'passphrase', 'autoRecover', 'resources', ...propsOf('BackupSchedule')];
 const API_SERVER = propsOf('ApiServer');
 
-type CurrentProp = Exclude<keyof PatternDefaultsProps, 'pull'>;
-
-const READERS: { readonly [prop in CurrentProp]: Reader } = {
-  edition: (check, prop, value) => ({ edition: { edition: checked(value, () => check.oneOf(prop, value, Object.values(Edition))) } }),
+const READERS: { readonly [prop in keyof Required<PatternDefaultsProps>]: Reader } = {
   backup: (check, prop, value) => ({ backup: { backup: backup(check, prop, value) } }),
   metrics: (check, prop, value) => ({ metrics: { metrics: checked(value, () => check.instance(prop, value, Metrics, 'Metrics.prometheus()')) } }),
   cluster: (check, prop, value) => {
@@ -54,8 +50,6 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
   security: (check, prop, value) => ({ security: checkFields(check, prop, checkSecurity(check, prop, value), SECURITY) }),
   separatePrograms: (check, prop, value) =>
     ({ separatePrograms: { separatePrograms: checked(value, () => check.boolean(prop, value)) } }),
-  namespaceAdmin: (check, prop, value) =>
-    ({ namespaceAdmin: { namespaceAdmin: checked(value, () => check.boolean(prop, value)) } }),
   storageClass: (check, prop, value) => ({ storageClass: { storageClass: checked(value, () => StorageClass._check(check, prop, value)) } }),
   apiServer: (check, prop, value) => ({ apiServer: checkFields(check, prop, checkApiServer(check, prop, value), API_SERVER) }),
   ordering: (check, prop, value) => ({ ordering: { ordering: checked(value, () => Ordering._check(check, prop, value)) } }),
@@ -64,7 +58,7 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
 /** Checks all props, and returns the groups of defaults that they set. */
 export function groupsOf(check: Check, props: PatternDefaultsProps): Groups[] {
   const given = checkFields(check, 'PatternDefaults', props, propsOf('PatternDefaultsProps'));
-  return check.each(Object.entries(given), ([prop, value]) => READERS[prop as CurrentProp](check, `PatternDefaults.${prop}`, value));
+  return check.each(Object.entries(given), ([prop, value]) => READERS[prop as keyof PatternDefaultsProps](check, `PatternDefaults.${prop}`, value));
 }
 
 /** Rejects props that can't be defaults, and empty groups. */

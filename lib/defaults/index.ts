@@ -1,6 +1,5 @@
 export * from './cluster-profile';
 export * from './cluster-profile-props';
-export * from './edition';
 export * from './explanation';
 export * from './pattern-defaults';
 export * from './pattern-defaults-props';

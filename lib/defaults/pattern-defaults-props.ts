@@ -5,7 +5,6 @@ import type { ImagePull, Resources, Scheduling, Security } from '../pod';
 import type { StorageClass } from '../pod/storage';
 import type { Metrics } from '../workload';
 import type { ClusterProfile } from './cluster-profile';
-import type { Edition } from './edition';
 import type { Stage } from './stage';
 
 /** Default CPU, memory and ephemeral-storage requests and limits, by kind of container. */
@@ -49,13 +48,6 @@ export interface ResourceDefaults {
 
 /** Defaults for all constructs of the library in a scope. The props of a construct take precedence. */
 export interface PatternDefaultsProps {
-  /**
-   * A fixed set of newer defaults, which every new project should have. Props and the defaults of any scope take precedence.
-   *
-   * @default - the defaults of the first release
-   */
-  readonly edition?: Edition;
-
   /**
    * Backups to an object store for all databases, brokers and key-value stores, except caches. A construct's own `backup` with the same `store`
    * overrides single fields, and one with another store all of them. It can't have a `path`, or fields that only some engines support.
@@ -101,14 +93,6 @@ export interface PatternDefaultsProps {
    * @default - `IfNotPresent`, without pull secrets
    */
   readonly imagePull?: ImagePull;
-
-  /**
-   * How the kubelet pulls images.
-   *
-   * @default - see `imagePull`
-   * @deprecated use `imagePull`
-   */
-  readonly pull?: ImagePull;
 
   /**
    * Additional labels of all objects and pods. They aren't part of selectors.
@@ -178,18 +162,9 @@ export interface PatternDefaultsProps {
    * Whether the ConfigMaps with the library's programs are written to a file of their own for each chart, such as
    * `zz-shop-programs.k8s.yaml`. Apply it with the chart's file. A change restarts no pod.
    *
-   * @default - false; true with an edition
+   * @default true
    */
   readonly separatePrograms?: boolean;
-
-  /**
-   * Whether the controllers use only rights of the built-in ClusterRole `admin`, so that the administrator of a
-   * namespace can deploy them. They then report in the ConfigMap `<name>-status`, and not in annotations.
-   *
-   * @default - false; true with an edition
-   * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#user-facing-roles
-   */
-  readonly namespaceAdmin?: boolean;
 
   /**
    * The kind of cluster: OpenShift, EKS, GKE, AKS, k3s, kind, or your own facts. It replaces the profile of an enclosing scope completely.
@@ -199,10 +174,10 @@ export interface PatternDefaultsProps {
   readonly cluster?: ClusterProfile;
 
   /**
-   * Whether warnings are errors: the synthesis fails with all warnings of the scope that aren't acknowledged. A later
-   * release can add warnings, and so fail a strict program. Advisory warnings, whose input can work, are only printed.
+   * Whether warnings are errors: the synthesis fails with all warnings of the scope that aren't acknowledged. Advisory
+   * warnings, which are guesses, are only printed.
    *
-   * @default - false; true with an edition
+   * @default true
    */
   readonly strict?: boolean;
 }

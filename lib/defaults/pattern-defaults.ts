@@ -1,10 +1,10 @@
 import { Construct } from 'constructs';
 import { Check, Defaults, STRICT, Slot, quote } from '../core';
-import { EDITIONS, Edition } from './edition';
+import { WarningReview } from '../core/manifest';
+import { acknowledge } from './acknowledgement';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';
 import type { PatternDefaultsProps } from './pattern-defaults-props';
-import { WarningReview } from './warning-review';
 
 const DEFAULTS = new Slot<PatternDefaults>('pattern-defaults');
 
@@ -13,7 +13,6 @@ const DEFAULTS = new Slot<PatternDefaults>('pattern-defaults');
  *
  *     const app = new PatternApp();
  *     PatternDefaults.of(app).set({
- *       edition: Edition.V2027,
  *       registryMirrors: { 'docker.io': 'registry.example.com/docker-hub' },
  *       imagePull: { secrets: ['registry'] },
  *       labels: { team: 'shop' },
@@ -47,7 +46,7 @@ export class PatternDefaults {
    */
   public set(props: PatternDefaultsProps): void {
     const check = new Check(this.scope);
-    const groups = groupsOf(check, check.exactProps('PatternDefaults', props, 'PatternDefaultsProps'));
+    const groups = groupsOf(check, check.props('PatternDefaults', props, 'PatternDefaultsProps'));
     // strict is read at synthesis
     const reader = groups.every((group) => STRICT in group) ? undefined : Defaults.firstReaderIn(this.scope);
     check.that(reader === undefined, () => `PatternDefaults: ${reader!.node.path} already exists without these defaults: set them before you create constructs in their scope`);
@@ -56,17 +55,11 @@ export class PatternDefaults {
         check.that(Defaults.set(this.scope, group, field, value), `PatternDefaults: ${group === field ? field : `${group}.${field}`} is already set for this scope: set it once, or override it in a nested scope`);
       }
     }
-    const edition = Defaults.setOn(this.scope, 'edition')?.edition as Edition | undefined;
-    if (edition !== undefined) {
-      Defaults.setEdition(this.scope, edition, EDITIONS[edition]);
-    }
-    if (Defaults.valueFor(this.scope, STRICT) !== undefined) {
-      WarningReview.request(this.scope);
-    }
+    WarningReview.request(this.scope);
   }
 
   /**
-   * Accepts a warning in this scope: it isn't printed, and is no error with `strict`. Call it at any time before the
+   * Accepts a warning in this scope: it neither fails the synthesis nor is printed. Call it at any time before the
    * synthesis, for the construct that the warning names or for a scope around it. An acknowledgement that matches no
    * warning is a warning itself.
    *
@@ -75,6 +68,6 @@ export class PatternDefaults {
    * @throws when no warning has this id, or the reason is empty
    */
   public acknowledge(id: string, reason: string): void {
-    WarningReview.request(this.scope).acknowledge(this.scope, id, reason);
+    acknowledge(this.scope, id, reason);
   }
 }

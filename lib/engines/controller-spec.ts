@@ -16,14 +16,6 @@ export interface ControllerSpec {
   readonly config?: { [key: string]: any };
 
   /**
-   * The configuration of the programs.
-   *
-   * @default - none
-   * @deprecated use `config`
-   */
-  readonly want?: { [key: string]: any };
-
-  /**
    * Environment variables. They must not contain secrets.
    *
    * @default - none

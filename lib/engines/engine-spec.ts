@@ -27,14 +27,6 @@ export interface MemberFolder {
    * @default - none: a change of any file restarts the members
    */
   readonly reloadable?: string[];
-
-  /**
-   * The files whose changes don't restart the members.
-   *
-   * @default - see `reloadable`
-   * @deprecated use `reloadable`
-   */
-  readonly readAnew?: string[];
 }
 
 /** A volume of a member other than its data: an `emptyDir`, or a shared claim. */

@@ -35,15 +35,6 @@ export class ServerTls {
   }
 
   /**
-   * Self-signed certificates.
-   *
-   * @deprecated use `selfSigned`
-   */
-  public static selfMade(): ServerTls {
-    return ServerTls.selfSigned();
-  }
-
-  /**
    * The certificate in a Secret, as cert-manager creates it: `AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt'])`. It must have the
    * DNS names of the Services, and clients verify it with the same `ca.crt`. A renewed certificate is loaded within a few minutes, without a restart.
    *

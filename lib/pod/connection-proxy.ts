@@ -29,7 +29,8 @@ const KEEPALIVE_SECONDS = 3;
 const ATTEMPTS = { timeout: '500ms', retries: 90 };
 /** An app can do without its cache, so it must learn at once that the cache is away. A packet may be lost. */
 const ONE_ATTEMPT = { timeout: '2s', retries: 0 };
-const RELEASED_ATTEMPTS = { timeout: '2s', retries: 30 };
+/** The stored format of a `OneOffJob`, which would run again with other values. */
+const ONE_OFF_ATTEMPTS = { timeout: '2s', retries: 30 };
 /**
  * Drops the connection of a client that gives up while it waits for the server, or its commands would run later.
  * With zero-copy forwarding, HAProxy doesn't read from the client meanwhile, and so misses that.
@@ -52,11 +53,11 @@ const SOCKET_BUFFERS = ['rcvbuf', 'sndbuf']
 /** HAProxy silently ignores tcp-ut for a server whose address family it doesn't know when it reads the line. */
 const FIND_FAMILY = 'case $POD_IP in *:*) export FAMILY=ipv6 ;; *) export FAMILY=ipv4 ;; esac';
 /** HAProxy's resolver ignores the search domains, so it needs the domain of the cluster. */
-const FIND_DOMAIN = [
+const findDomain = (withoutNamespace: string): string[] => [
   'export DOMAIN=svc.cluster.local',
   'while read -r key names; do',
   '  [ "$key" = search ] || continue',
-  '  for name in $names; do case $name in "$NAMESPACE".svc.*) DOMAIN=${name#*.} && break ;; esac; done',
+  `  for name in $names; do case $name in "$NAMESPACE".svc.*) DOMAIN=${withoutNamespace} && break ;; esac; done`,
   'done < /etc/resolv.conf',
 ];
 
@@ -74,14 +75,15 @@ export class ConnectionProxy {
 
   /** `keepsTemplate`: whether the pod is of a Job that would run again with a newer configuration. */
   public constructor(
-    scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false,
+    scope: Construct, private readonly target: ProxiedService, public readonly keepsTemplate = false,
   ) {
     this.upstreams = target.withoutAffinity ? [target.service, target.withoutAffinity()] : [target.service];
     this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
     const name = `${PREFIX}${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
     // with -W, process 1 handles both SIGTERM and the image's stop signal
     const start = 'exec haproxy -W -db -f /dev/stdin <<\'END\'';
-    const script = [FIND_FAMILY, ...FIND_DOMAIN, start, ...this.configuration(), 'END', ''];
+    const domain = findDomain(keepsTemplate ? '${name#*.}' : '`echo "$name" | cut -d . -f 2-`');
+    const script = [FIND_FAMILY, ...domain, start, ...this.configuration(), 'END', ''];
     // the kubelet can't connect to a loopback address
     const isListening = ['grep', '-qi', `: ${Buffer.from(this.address).reverse().toString('hex')}:`, '/proc/net/tcp'];
     const timing = { period: Duration.seconds(1), timeout: Duration.seconds(10), failureThreshold: 60 };
@@ -130,8 +132,11 @@ export class ConnectionProxy {
 
   /** @see https://docs.haproxy.org/3.2/configuration.html */
   private configuration(): string[] {
-    const { service, ports, namespace = '${NAMESPACE}', isCache } = this.target;
-    const { timeout, retries } = this.keepsTemplate ? RELEASED_ATTEMPTS : isCache ? ONE_ATTEMPT : ATTEMPTS;
+    // Flux would substitute a variable with braces
+    const variable = (name: string): string => this.keepsTemplate ? `\${${name}}` : `$${name}`;
+    const [family, domain] = ['FAMILY', 'DOMAIN'].map(variable);
+    const { service, ports, namespace = variable('NAMESPACE'), isCache } = this.target;
+    const { timeout, retries } = this.keepsTemplate ? ONE_OFF_ATTEMPTS : isCache ? ONE_ATTEMPT : ATTEMPTS;
     return [
       ...section('global', [
         'nbthread 1', `maxconn ${MAX_CONNECTIONS}`, 'hard-stop-after 1s', 'log stdout format iso daemon',
@@ -151,10 +156,10 @@ export class ConnectionProxy {
         ...this.keepsTemplate ? [] : [ABORT_ON_CLOSE.listen],
         ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
         'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,
-        'default-server resolvers cluster init-addr libc,none resolve-prefer "${FAMILY}"',
+        `default-server resolvers cluster init-addr libc,none resolve-prefer "${family}"`,
         // a server without a port gets the port that the client has connected to
         ...this.upstreams.map((name) =>
-          `server ${name} "\${FAMILY}@${name}.${namespace}.\${DOMAIN}" tcp-ut ${SILENCE_SECONDS}s`),
+          `server ${name} "${family}@${name}.${namespace}.${domain}" tcp-ut ${SILENCE_SECONDS}s`),
       ]),
     ];
   }

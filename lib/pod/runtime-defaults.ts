@@ -26,10 +26,6 @@ const HOME_OF_MOUNT = /^(\/home\/[^/:]+|\/(?=\.))/;
 const RUBY_IMAGE = /(^|[/-])(j?ruby|rails)([-:@][^/]*)?$/;
 const RUBY = 'ruby|bundle|rails|rake|puma|sidekiq';
 const RUBY_COMMAND = new RegExp(`^((\\S*/)?\\w*sh -\\w*c (exec )?)?(\\S*/)?(${RUBY})( |$)`);
-/** What precedes the name of a program: in a script, behind an entrypoint, with variables and a path. */
-const COMMAND_START = /(?:^|[;&|\n]|sh -\w*c |entrypoint(?:\.sh)? | -- )[ \t]*(?:(?:exec|env|\w+=\S*) )*(?:[\w./-]*\/)?/.source;
-const NEEDS_USER_NAME = 'ssh|scp|sftp|ssh-keygen|whoami';
-const NEEDS_HOME = 'dotnet (?:ef|restore|run|tool)|git config --global|go run|gradlew?|mvnw?|npm (?:ci|install)|npx (?:-y|--yes)|uv run|uvx';
 
 /**
  * Adds what language runtimes expect and a hardened pod lacks to a patched pod template: a temporary directory that
@@ -56,23 +52,6 @@ export function addRuntimeDefaults(template: any, { containers, passwdFile }: Ru
   if (files.length > 0) {
     addPasswdVolume(template, files);
   }
-}
-
-/** Returns why a container is known to fail without `HOME` and `addRuntimeDefaults`. */
-export function unmetNeedOf(pod: k8s.PodSpec, container: k8s.Container, passwdFile?: boolean): string | undefined {
-  const { command = [], args = [], env = [], volumeMounts = [], securityContext } = container;
-  const programOf = (programs: string) => new RegExp(`${COMMAND_START}(${programs})(?![^\\s;])`).exec([...command, ...args].join(' '))?.[1];
-  const hasVariable = (names: RegExp) => env.some(({ name }) => names.test(name));
-  if ((runsRuby(container) || programOf(RUBY) || hasVariable(/^(RAILS|RACK)_ENV$/)) && temporaryDirectories(pod, container).length > 0) {
-    return 'Ruby rejects its /tmp, which has no sticky bit';
-  }
-  const [needsName, needsHome] = [NEEDS_USER_NAME, NEEDS_HOME].map(programOf);
-  if (needsName && passwdOf(pod, container, passwdFile) !== undefined) {
-    return `${needsName} fails for a user that isn't in /etc/passwd`;
-  }
-  const mayHaveHome = hasVariable(/HOME$|CACHE/i) || volumeMounts.some(({ mountPath }) => HOME_OF_MOUNT.test(mountPath))
-    || runsAsBuilt(container) || ({ ...pod.securityContext, ...securityContext }.runAsUser ?? DEFAULT_USER) !== DEFAULT_USER;
-  return needsHome && !mayHaveHome ? `${needsHome} writes to the home directory, which is read-only` : undefined;
 }
 
 /** Returns why a container with its runtime defaults is known not to use one of its scratch volumes. */

@@ -5,7 +5,7 @@ import { Kube, emit } from '../core/manifest';
 import { BuiltInEngine } from '../engines';
 import type { IConnectable } from '../pod/network';
 import type { PodTemplate } from '../pod';
-import { Permission, ResolvedAccount, isForNamespaceAdmin, memberHosts } from '../workload';
+import { Permission, ResolvedAccount, memberHosts } from '../workload';
 import type { Cluster } from './cluster';
 
 const configName = ({ name }: Cluster): string => `${name}-backup-config`;
@@ -22,8 +22,8 @@ export function isSuspended({ backup, restoreFrom, isHibernated }: Cluster): boo
 }
 
 /** Whether a ReplicaSet starts the first backup. A custom engine's Job and a snapshot need a CronJob for that. */
-export function hasBackupPod(scope: Construct, { backup, engine }: Cluster): boolean {
-  return isForNamespaceAdmin(scope) && backup !== undefined && engine instanceof BuiltInEngine;
+export function hasBackupPod({ backup, engine }: Cluster): boolean {
+  return backup !== undefined && engine instanceof BuiltInEngine;
 }
 
 /** Returns the content of `config.json`, which the backup programs read. */

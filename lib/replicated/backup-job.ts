@@ -99,7 +99,7 @@ class BackupJob extends Construct {
     this.mountScratch(workload.pod);
     connectStores(cluster, workload, [cluster.backup!.access]);
     this.allowTraffic(workload.networkPolicy, ofMembers);
-    if (props.type === 'full' && hasBackupPod(this, cluster)) {
+    if (props.type === 'full' && hasBackupPod(cluster)) {
       emitBackupPod(workload, workload.job, this.labels, statusName(cluster));
     } else if (props.type === 'full' && cluster.spec.controller !== undefined) {
       workload.addOnDemand();

@@ -1,5 +1,5 @@
-import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
+import { Duration } from 'cdk8s';
 import { MaximumAges, ResolvedSchedule, backupAlerts, longestInterval } from '../backup';
 import { Files, optionalModules } from '../pod/config';
 import { Alert, ON_DEMAND_INTERVAL, Permission, onDemandName } from '../workload';
@@ -19,12 +19,12 @@ export class BackupMonitor {
   private readonly schedule: ResolvedSchedule;
   private readonly ages: MaximumAges;
 
-  public constructor(scope: Construct, cluster: Cluster) {
+  public constructor(cluster: Cluster) {
     const cronJob = `${cluster.name}-backup`;
     const store = cluster.backup?.facts.location;
     const { schedule, suspend, deadlineSeconds } = this.schedule = cluster.backup ?? cluster.snapshots.backup!;
     this.ages = store ? maximumAges(cluster) : { backup: longestInterval(schedule) + deadlineSeconds };
-    const [onDemand, hasPod] = [onDemandName(cronJob), hasBackupPod(scope, cluster)];
+    const [onDemand, hasPod] = [onDemandName(cronJob), hasBackupPod(cluster)];
     this.programs = optionalModules('backup/controller', 'backup_monitor', ...hasPod ? ['backup_pod'] : []);
     const trigger = hasPod ? { apiGroup: 'apps', resource: 'replicasets/scale' } : { apiGroup: 'batch', resource: 'cronjobs/status' };
     this.permissions = [

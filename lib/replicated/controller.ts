@@ -8,7 +8,7 @@ import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
   AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, ToolPod, controllerWorkload, memberHosts,
-  isForNamespaceAdmin, memberNames, writesReports,
+  memberNames, writesReports,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { scratchLimit } from './backup-job';
@@ -55,7 +55,7 @@ export class Controller extends Construct {
     this.spec = cluster.spec.controller!;
     this.name = `${cluster.name}-controller`;
     this.labels = new Labels(this, { instance: cluster.name, component: 'controller', product, partOf, extra });
-    this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(this, cluster);
+    this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(cluster);
     const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
     this.metrics = cluster.metrics && new ControllerMetrics(this, cluster);
     this.expansion = members.workload.expansion;
@@ -80,8 +80,6 @@ export class Controller extends Construct {
     const { spec, cluster } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
     const hook = cluster.engine instanceof BuiltInEngine ? cluster.engine.controllerHook : undefined;
-    // for a controller that can't read the StatefulSet, which would show it where to report that (pods.py)
-    const env = { ...spec.env, ...isForNamespaceAdmin(this) && { REPORTS_IN_CONFIG_MAP: 'true' } };
     return controllerWorkload(this, {
       tool,
       isStopped: cluster.isHibernated,
@@ -91,7 +89,7 @@ export class Controller extends Construct {
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {
         ...tool.container('controller.py', `${tool.path}/${CONFIG_FILE}`),
-        env: Object.entries(env).map(([variable, value]) => ({ name: variable, value })),
+        env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
         preStop: hook && { command: tool.container(hook.program, cluster.name).command },
         ports: this.metrics?.ports,
         resources: cluster.controllerResources,
@@ -182,7 +180,7 @@ export class Controller extends Construct {
     const pods = memberNames(cluster.name, cluster.members);
     const removedClaims = deletesRemovedClaims(cluster) ? claimNames(cluster.name, MOST_MEMBERS).slice(cluster.members) : [];
     return [
-      ...writesReports(this, cluster.name),
+      ...writesReports(cluster.name),
       // starts removed members again while a scale-down needs their data
       ...(recallsMembers(cluster) ? [{ apiGroup: 'apps', resource: 'statefulsets/scale', verbs: ['patch'], names: [cluster.name] }] : []),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods

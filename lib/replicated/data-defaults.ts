@@ -1,10 +1,10 @@
 import type { Construct } from 'constructs';
 import { isDeepStrictEqual } from 'util';
 import type { ClusterBackup } from '../backup';
-import { Defaults, isRequired, warn } from '../core';
+import { Defaults, isProduction, warn } from '../core';
 import { BuiltInEngine, Engine } from '../engines';
 import type { Scheduling } from '../pod';
-import { hasZonalDisks, needsBackup } from '../pod/storage';
+import { hasZonalDisks, warnOfMissingBackup } from '../pod/storage';
 import { Metrics, dataMetrics, warnOfMissingMetrics } from '../workload';
 
 /** The props of a database, a broker or a store that protect its data. */
@@ -31,14 +31,14 @@ export function warnOfOmissions(scope: Construct, props: DataProps, members: num
   if (isCache(props)) {
     return;
   }
-  if (props.backup === undefined && needsBackup(scope)) {
+  if (props.backup === undefined) {
     const condition = props.engine instanceof BuiltInEngine ? '' : 'if its engine supports backups, ';
-    warn(scope, 'missing-backup', 'it has no backup, and replication copies a wrong deletion too: '
+    warnOfMissingBackup(scope, 'it has no backup, and replication copies a wrong deletion too: '
       + `${condition}add ${BACKUP_EXAMPLE} here or in PatternDefaults, or another store of docs/how-to/backup.md`);
   }
   warnOfMissingMetrics(scope, props.metrics, 'here');
   const zoneSpread = props.scheduling?.zoneSpread ?? Defaults.of(scope).each<Scheduling>('scheduling').zoneSpread;
-  if (members > 1 && zoneSpread === undefined && isRequired(scope, 'missing-zone-spread') && hasZonalDisks(scope)) {
+  if (members > 1 && zoneSpread === undefined && isProduction(scope) && hasZonalDisks(scope)) {
     warn(scope, 'missing-zone-spread',
       'a majority of its members can start in one zone, where their disks keep them: '
       + 'add scheduling: { zoneSpread: ZoneSpread.REQUIRED }, or PREFERRED if running members already share a zone');

@@ -13,7 +13,7 @@ export class DatabaseConnections {
   public constructor(
     scope: Construct,
     private readonly cluster: Pick<Cluster, 'name' | 'logins'>,
-    private readonly connect: (login: Login, legacyFolder?: string) => Connection,
+    private readonly connect: (login: Login, aliasFolder?: string) => Connection,
   ) {
     this.check = new Check(scope);
     this.owners = cluster.logins.filter((login) => !isAdditionalUser(login));

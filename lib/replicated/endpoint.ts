@@ -76,9 +76,9 @@ export function emitMemberServices(scope: Construct, { name: cluster, members, l
   }
 }
 
-/** Returns the connection of clients. `login`: none if the engine has no authentication. `legacyFolder`: the binding folder of the first release. */
-export function clientConnection(scope: Construct, cluster: Cluster, networkPolicy: NetworkPolicy, login?: Login, legacyFolder?: string): Connection {
-  return loginConnection(scope, serviceOf(cluster, networkPolicy, cluster.spec.endpoints[0]), login, legacyFolder);
+/** Returns the connection of clients. `login`: none if the engine has no authentication. `aliasFolder`: a second folder of the binding. */
+export function clientConnection(scope: Construct, cluster: Cluster, networkPolicy: NetworkPolicy, login?: Login, aliasFolder?: string): Connection {
+  return loginConnection(scope, serviceOf(cluster, networkPolicy, cluster.spec.endpoints[0]), login, aliasFolder);
 }
 
 /** Returns the connection to an additional endpoint that has a `login`. */
@@ -110,7 +110,7 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
 }
 
 /** Like `clientConnection`, for any pods. */
-export function loginConnection(scope: Construct, server: ClientService, login?: Login, legacyFolder?: string): Connection {
+export function loginConnection(scope: Construct, server: ClientService, login?: Login, aliasFolder?: string): Connection {
   const { name, product, labels, networkPolicy, service, ports, clientEntries, clientJdbc, clientCa, withoutUri, sslmode } = server;
   const [host, port, database] = [serviceHost(scope, service), ports[0], login && databaseOf(login, server.clientUri).database];
   const suffix = login && inObjectName(login.name);
@@ -130,7 +130,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
     ports: ports.map((one) => ({ port: one })),
     networkPolicy,
     facts: {
-      legacyFolder,
+      aliasFolder,
       server: scope,
       proxied: server.refersToMembers ? undefined : proxied,
       failsOver: server.failsOver,

@@ -1,6 +1,6 @@
 import { types } from 'util';
 import { App, Chart } from 'cdk8s';
-import { Warnings } from '../core';
+import { WARNING_IDS, Warnings } from '../core';
 import type { Engine } from '../engines';
 import { POD_NAME_LABEL } from '../analysis/objects';
 import { differs, immutableFields } from '../analysis/updates';
@@ -50,12 +50,13 @@ interface Synthesis {
 }
 
 function synthesise(engine: Engine, { name = NAME, namespace = NAMESPACE, props }: TrialProps): Synthesis {
-  const chart = new Chart(new App(), 'conformance', { namespace });
-  // one member is a trial too
-  Warnings.of(chart).acknowledge('single-member');
+  const app = new App();
+  const chart = new Chart(app, 'conformance', { namespace });
+  // the trials include risky props, such as one member
+  WARNING_IDS.forEach((id) => Warnings.of(app).acknowledge(id));
   try {
     new TrialCluster(chart, name, engine, props);
-    return { objects: chart.toJson() };
+    return { objects: app.charts.flatMap((one) => one.toJson()) };
   } catch (error) {
     return { error: types.isNativeError(error) ? error.message : String(error) };
   }

@@ -8,7 +8,7 @@ import type { SecretEntries } from '../pod/network';
 import {
   ContainerOptions, HostSpread, Mount, ResolvedHelper, Volumes, checkCommand, checkProbes, defaultGroups, mountConfigurations, resolveHelpers,
 } from '../pod';
-import { ResolvedAccount, StatefulWorkload, disruptionsOf, isForNamespaceAdmin, readsReports } from '../workload';
+import { ResolvedAccount, StatefulWorkload, disruptionsOf, readsReports } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';
 import { Cluster, deletesRemovedClaims, permissionsOf } from './cluster';
 import { MemberFiles } from './member-files';
@@ -43,7 +43,7 @@ export class Members {
     this.reserveConfigMaps();
     const stores = storesOf(cluster, 'membersUseStore');
     const { engine } = cluster;
-    const needsReports = engine instanceof BuiltInEngine && engine.membersReadReports && isForNamespaceAdmin(scope);
+    const needsReports = engine instanceof BuiltInEngine && engine.membersReadReports;
     const permissions = [...permissionsOf(this.check, 'engine', spec.rights), ...needsReports ? [readsReports(name)] : []];
     this.account = accountWith(cluster, permissions, stores);
     this.configuration = new Configuration(scope, { name: `${name}-files`, labels }, spec, plain, 'engine.');

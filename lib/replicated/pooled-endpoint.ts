@@ -30,9 +30,9 @@ export function emitPooledEndpoint(scope: Construct, cluster: Cluster, networkPo
     ...direct, service: settings.name, labels: pooler.labels, networkPolicy: pooler.workload.networkPolicy, isPooler: true,
     withoutAffinity: () => pooler.serviceWithoutAffinity(),
   };
-  const connections = new DatabaseConnections(scope, cluster, (login, legacyFolder) => {
+  const connections = new DatabaseConnections(scope, cluster, (login, aliasFolder) => {
     new Check(scope).that(isPoolable(login), `'${login.name}' is a replication user, which the pooler doesn't accept: use user('${login.name}')`);
-    return loginConnection(scope, { ...server, poolsTransactions: settings.poolMode === PoolMode.TRANSACTION }, login, legacyFolder);
+    return loginConnection(scope, { ...server, poolsTransactions: settings.poolMode === PoolMode.TRANSACTION }, login, aliasFolder);
   });
   return { pooler, connections };
 }

@@ -144,5 +144,5 @@ function emitImport(database: ReplicatedDatabase): void {
 
 function connectionsOf(database: ReplicatedDatabase): DatabaseConnections {
   const { _cluster: cluster, networkPolicy } = database;
-  return new DatabaseConnections(database, cluster, (login, legacyFolder) => clientConnection(database, cluster, networkPolicy, login, legacyFolder));
+  return new DatabaseConnections(database, cluster, (login, aliasFolder) => clientConnection(database, cluster, networkPolicy, login, aliasFolder));
 }

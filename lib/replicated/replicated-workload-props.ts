@@ -1,7 +1,7 @@
 import type { ClusterBackup, RestoreSource } from '../backup';
 import type { Credentials } from '../pod/config';
 import type { Durability, Engine } from '../engines';
-import type { Architecture, HostSpread, ImagePull, ImagePullPolicy, Metadata, Resources, Scheduling, Security } from '../pod';
+import type { ImagePull, Metadata, Resources, Scheduling, Security } from '../pod';
 import type { MemberStorage, Metrics } from '../workload';
 
 /** The props that databases, brokers and key-value stores have in common. */
@@ -127,46 +127,6 @@ export interface ReplicatedWorkloadOptions {
    * @default - the user of the engine's image, with a read-only root file system
    */
   readonly security?: Security;
-
-  /**
-   * Whether each member needs a node of its own.
-   *
-   * @default - see `scheduling`
-   * @deprecated use `scheduling.hostSpread`
-   */
-  readonly hostSpread?: HostSpread;
-
-  /**
-   * The zones that members may run in.
-   *
-   * @default - see `scheduling`
-   * @deprecated use `scheduling.zones`
-   */
-  readonly zones?: string[];
-
-  /**
-   * The CPU architecture that the image is built for.
-   *
-   * @default - see `scheduling`
-   * @deprecated use `scheduling.architecture`
-   */
-  readonly architecture?: Architecture;
-
-  /**
-   * When the kubelet pulls the image.
-   *
-   * @default - see `imagePull`
-   * @deprecated use `imagePull.policy`
-   */
-  readonly imagePullPolicy?: ImagePullPolicy;
-
-  /**
-   * The application that the cluster is part of.
-   *
-   * @default - see `metadata`
-   * @deprecated use `metadata.partOf`
-   */
-  readonly partOf?: string;
 }
 
 /** The props that databases and brokers have in common. */

@@ -34,12 +34,6 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   public readonly serviceAccount: ApiObject;
   /** The PodDisruptionBudget: one eviction at a time. A single member in `Stage.DEVELOPMENT` has none. */
   public readonly podDisruptionBudget?: ApiObject;
-  /**
-   * The PodDisruptionBudget. Despite its type, it is undefined for a single member in `Stage.DEVELOPMENT`.
-   *
-   * @deprecated use `podDisruptionBudget`, which is optional
-   */
-  public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the members, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
   /** The Certificate of `ServerTls.certManager()`. */
@@ -96,7 +90,6 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     this.headlessService = workload.headlessService;
     this.serviceAccount = workload.serviceAccount!;
     this.podDisruptionBudget = workload.disruptionBudget;
-    this.disruptionBudget = workload.disruptionBudget!;
     this.networkPolicy = networkPolicy;
     this.quorum = quorum(cluster.members);
     this.memberNames = workload.memberNames;
@@ -146,15 +139,6 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     check.that(endpoint.login !== undefined, `the endpoint '${suffix}' has no login: use additionalEndpoint('${suffix}')`);
     const login = loginCalled(check, this._cluster.logins, account);
     return additionalConnection(this, this._cluster, this.networkPolicy, endpoint, login);
-  }
-
-  /**
-   * Returns a connection to an additional endpoint of the engine.
-   *
-   * @deprecated use `additionalEndpoint`
-   */
-  public furtherEndpoint(suffix: string): Connection {
-    return this.additionalEndpoint(suffix);
   }
 
   /**

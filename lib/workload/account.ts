@@ -117,7 +117,7 @@ export class Account {
     });
     const callsApiServer = permissions.length > 0 || existing?.mountToken === true;
     const { podLabels, agents } = this.identity ?? {};
-    return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, isOfApp: callsApiServer, mountToken };
+    return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, mountToken };
   }
 }
 
@@ -131,9 +131,6 @@ export interface ResolvedAccount {
   /** The endpoints on the node that provide cloud credentials. */
   readonly agents?: Agent[];
   /** Whether the pods need a token and access to the API server. */
-  readonly callsApiServer: boolean;
-  /** Whether the user's containers call it, not the library's programs. */
-  readonly isOfApp?: boolean;
-  /** Whether the pods get a token in any case. */
+  readonly callsApiServer: boolean; /** Whether the pods get a token in any case. */
   readonly mountToken?: boolean;
 }

@@ -34,14 +34,6 @@ export interface Alert {
   readonly pendingPeriod?: Duration;
 
   /**
-   * How long `expr` must hold before the alert fires.
-   *
-   * @default - see `pendingPeriod`
-   * @deprecated use `pendingPeriod`
-   */
-  readonly lasting?: Duration;
-
-  /**
    * The `severity` label. Alertmanager can route alerts by it.
    *
    * @default 'warning'

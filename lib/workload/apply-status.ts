@@ -4,7 +4,6 @@ import { EXPANSION } from '../analysis/updates';
 import { MAX_INT32, digest, tidy } from '../core';
 import { changeLate } from '../core/manifest';
 import { ContainerOptions, Probe } from '../pod';
-import { isForNamespaceAdmin } from './reports';
 import { ROLLING, ResolvedRollout } from './rollout';
 
 /** The variable with the digest of an apply. It and the port are those of apply_status.py. */
@@ -35,15 +34,14 @@ export function withApplyProbe(container: ContainerOptions): ContainerOptions {
 
 /** Puts the digest of the declaration on the StatefulSet and on the pod template of its controller, after all patches. */
 export function annotateDeclaration(controller: ApiObject, { statefulSet, declaration }: AwaitedApply): void {
-  const key = isForNamespaceAdmin(controller) ? DECLARATION : DECLARED;
   changeLate(statefulSet, (manifest) => {
     const sizes = manifest.metadata?.annotations?.[EXPANSION];
-    annotate(manifest, key, digest([declaration(manifest.spec?.template), manifest.spec?.volumeClaimTemplates, sizes]));
+    annotate(manifest, DECLARATION, digest([declaration(manifest.spec?.template), manifest.spec?.volumeClaimTemplates, sizes]));
   });
   changeLate(controller, (manifest) => {
     const { annotations } = statefulSet.toJson().metadata;
     if (manifest.spec?.template) {
-      annotate(manifest.spec.template, DECLARED, annotations[key]);
+      annotate(manifest.spec.template, DECLARED, annotations[DECLARATION]);
     }
     // in an earlier wave, Argo CD would wait for the controller forever
     const wave = annotations[WAVE] ?? '0';

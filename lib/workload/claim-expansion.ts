@@ -5,7 +5,7 @@ import { Labels, sizeQuantity } from '../core';
 import { ContainerKind, PodClaim, PodTemplate, resolveResources } from '../pod';
 import { entryPoints, referenceTo, sharedPrograms, withImports } from '../pod/config';
 import { NetworkPolicy, Peer } from '../pod/network';
-import { warnOfLocalVolumes } from '../pod/storage';
+import { checkExpandable } from '../pod/storage';
 import { memberNames } from './member-names';
 import type { Permission } from './service-account';
 import { serviceHost } from './service-port';
@@ -59,7 +59,7 @@ export class ClaimExpansion {
   /** Annotates the StatefulSet with the sizes, and adds the sidecar if a volume grows automatically. */
   public addTo(scope: Construct, statefulSet: ApiObject, pod: PodTemplate): void {
     if (this.claims.some(({ storageClassName = 'local-path' }) => storageClassName === 'local-path')) {
-      warnOfLocalVolumes(scope);
+      checkExpandable(scope);
     }
     const text = (size?: Size) => size && sizeQuantity(size).value;
     const sizes = this.claims.map(({ name, expansion }) =>

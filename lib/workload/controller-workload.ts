@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { Probe, resolveSecurity } from '../pod';
 import { AwaitedApply, WITHOUT_DEADLINE, annotateDeclaration, withApplyProbe } from './apply-status';
 import type { ProgramPodProps } from './program-pod';
-import { emitReports, isForNamespaceAdmin } from './reports';
+import { emitReports } from './reports';
 import { StatelessWorkload } from './stateless-workload';
 import type { ToolPod } from './tool-pod';
 
@@ -51,9 +51,7 @@ export function controllerWorkload(scope: Construct, given: ControllerWorkloadPr
   tool.mountIn(workload.pod);
   if (awaits) {
     annotateDeclaration(workload.deployment, awaits);
-    if (isForNamespaceAdmin(scope)) {
-      emitReports(scope, awaits.statefulSet.name, labels);
-    }
+    emitReports(scope, awaits.statefulSet.name, labels);
   }
   return workload;
 }

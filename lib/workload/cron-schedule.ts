@@ -10,8 +10,8 @@ const ZONE = /^[A-Za-z][A-Za-z0-9_+-]*(\/[A-Za-z0-9_+-]+)*$/;
 /** Rejects a schedule that Kubernetes can't parse, and warns of one that is never due. */
 export function checkSchedule(check: Check, prop: string, schedule: string): void {
   const fields = parseSchedule(check, prop, schedule);
-  check.should(fields === undefined || isEverDue(fields), 'schedule-never-due', `${prop} names a day that none of its `
-    + `months has, got ${quote(schedule)}: it is never due, so correct the day or the month`);
+  check.that(fields === undefined || isEverDue(fields), `${prop} names a day that none of its `
+    + `months has, got ${quote(schedule)}: it is never due, so correct the day or the month, or use suspend`);
 }
 
 function isEverDue([, , days, months, weekdays]: CronField[]): boolean {

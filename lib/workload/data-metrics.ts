@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { Defaults, isRequired, warn } from '../core';
+import { Defaults, isProduction, warn } from '../core';
 import { Metrics } from './metrics';
 
 /** Returns the metrics of a construct with data: its own options, and for the others those of `PatternDefaults`. */
@@ -14,7 +14,7 @@ export function dataMetrics(scope: Construct, own: Metrics | undefined): Metrics
 
 /** Warns of data without alerts, if production requires them. `place`: where its own metrics would stand. */
 export function warnOfMissingMetrics(scope: Construct, metrics: Metrics | undefined, place: string): void {
-  if (metrics === undefined && isRequired(scope, 'missing-metrics')) {
+  if (metrics === undefined && isProduction(scope)) {
     warn(scope, 'missing-metrics', 'it has no alerts, so a fault such as a failed backup remains unnoticed: '
       + `add metrics: Metrics.prometheus() ${place} or in PatternDefaults`);
   }

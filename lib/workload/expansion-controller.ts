@@ -27,7 +27,7 @@ export class ExpansionController extends Construct {
     const { expansion, expansion: { target: { name } }, metadata: { partOf, labels: extra } = {} } = props;
     const labels = new Labels(this, { instance: name, component: 'expansion', partOf, extra });
     const permissions = [
-      ...writesReports(this, name),
+      ...writesReports(name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
       ...expansion.permissions,
     ];

@@ -15,7 +15,7 @@ import { setOrdered } from './workload';
 
 /** The deadline, retries and TTL of a Job. */
 export interface RunProps {
-  readonly deadlineSeconds: number;
+  readonly deadlineSeconds?: number;
   readonly retries: number;
   readonly keepForSeconds?: number;
   /** Parallel pods and the handling of failures. */
@@ -31,15 +31,12 @@ export interface JobWorkloadProps extends ProgramPodProps {
   readonly repeat?: RepeatProps;
   /** Completes the patched CronJob, or the Job when it has its name. */
   readonly afterPatches?: (manifest: any) => any;
-  /** Whether the pod template has to remain that of earlier releases, because the Job would run again with another. */
+  /** Whether the spec has the stored format of a `OneOffJob`, which would run again with another. */
   readonly keepsTemplate?: boolean;
 }
 
 /** Cluster Autoscaler removes only nodes that were underused for minutes, so it rarely evicts a shorter Job. */
 const LONG_JOB_SECONDS = 3600;
-
-/** The solution in the warnings of a Job that keeps its template. */
-export const RERUN_HINT = 'set rerunOnUpgrade, so that the Job gets the current defaults. It then runs once more';
 
 /** A Job or a CronJob of hardened pods, with its ServiceAccount and NetworkPolicy. */
 export class JobWorkload extends Construct {
@@ -62,7 +59,7 @@ export class JobWorkload extends Construct {
     this.preventEviction(scope);
     this.connector = new Connector(scope, this, this.pod, props);
     this.networkPolicy = this.connector.networkPolicy;
-    setOrdered(scope, { object: this.job, pod: this.pod });
+    setOrdered(scope, { object: this.job, pod: this.pod, keepsTemplate: props.keepsTemplate });
   }
 
   /** Allows traffic to a target and mounts its binding. */
@@ -82,7 +79,7 @@ export class JobWorkload extends Construct {
     emitOnDemand(this, this.job, metadata, () => this.cronJobSpec());
   }
 
-  /** A Job that is evicted starts from the beginning. Its deadline limits how long it keeps a node. */
+  /** An eviction fails a Job, or starts it from the beginning. */
   private preventEviction(scope: Construct): void {
     const [key, value] = noEvictionAnnotation(scope) ?? [];
     const { run, keepsTemplate, podAnnotations } = this.props;
@@ -99,12 +96,9 @@ export class JobWorkload extends Construct {
       }
       if (!keepsTemplate) {
         annotatePod(template, { [key]: value });
-      } else if (NODE_AUTOSCALER.of(scope) === NodeAutoscaler.KARPENTER) {
-        warnNow(scope, 'job-keeps-old-defaults',
-          `Karpenter evicts its running pod to consolidate nodes, because the pod lacks ${key}: ${RERUN_HINT}`);
-      } else if (run.deadlineSeconds > LONG_JOB_SECONDS) {
-        warnNow(scope, 'job-keeps-old-defaults',
-          `it may run for over an hour, and Cluster Autoscaler can evict its pod, which lacks ${key}: ${RERUN_HINT}`);
+      } else if (NODE_AUTOSCALER.of(scope) === NodeAutoscaler.KARPENTER || run.deadlineSeconds! > LONG_JOB_SECONDS) {
+        warnNow(scope, 'job-may-be-evicted', 'the node autoscaler can evict its running pod: unless it has finished, '
+          + `add metadata: { podAnnotations: { '${key}': '${value}' } }, which creates a new Job`);
       }
     });
   }

@@ -33,7 +33,7 @@ export class ProxyChoice {
     if (proxy) {
       this.checkRequested(name, facts);
     }
-    if (!this.taken || !facts?.failsOver || networkOnly || !Defaults.valueFor(this.owner, 'proxy')) {
+    if (!this.taken || !facts?.failsOver || networkOnly) {
       return proxy ? facts!.proxied : undefined;
     }
     const [{ host }, hasProxy] = [facts.entries, proxy ?? this.canHaveProxy(name, facts, this.taken)];
@@ -57,7 +57,7 @@ export class ProxyChoice {
   private canHaveProxy(name: string, { proxied, entries }: BindingContent, taken: TakenAddresses): boolean {
     const obstacle = this.obstacleTo(proxied, taken);
     if (obstacle === undefined) {
-      Defaults.noteUse(this.owner, 'proxy', `proxy for ${name}`);
+      Defaults.noteChoice(this.owner, `proxy for ${name}`, true);
       return true;
     }
     // a mesh also answers keepalive probes

@@ -21,8 +21,8 @@ export const HTTPS_PORT = 443;
 /** Returns the token services that pods get by default together with a host. `annotations`: those of their ServiceAccount. */
 export function tokenHostsFor(scope: Construct, annotations: object, host: string): string[] {
   const service = TOKEN_SERVICES.find(({ annotation, accepts }) => annotation in annotations && accepts.test(host));
-  const hosts = service && Defaults.valueFor(scope, 'tokenService') ? service.issuersFor(host) : [];
-  hosts.forEach((issuer) => Defaults.noteUse(scope, 'tokenService', 'egress for credentials', issuer));
+  const hosts = service?.issuersFor(host) ?? [];
+  hosts.forEach((issuer) => Defaults.noteChoice(scope, 'egress for credentials', issuer));
   return hosts;
 }
 
@@ -32,15 +32,12 @@ function stsHostsFor(host: string): string[] {
   return region === undefined ? [] : stsHosts(region);
 }
 
-/**
- * At synthesis, warns of pods that don't reach the host that issues their credentials. Without the default
- * `tokenService`, it warns only if they reach a cloud's service by name. `annotations`: those of their ServiceAccount.
- */
+/** At synthesis, warns of pods that don't reach the host that issues their credentials. `annotations`: those of their ServiceAccount. */
 export function checkTokenService(scope: Construct, annotations: object, policy: NetworkPolicy, hostNames: string[]): void {
   for (const { accepts, issues, example } of TOKEN_SERVICES.filter(({ annotation }) => annotation in annotations)) {
     atSynthesis(scope, () => {
-      const host = hostNames.find((name) => accepts.test(name)) ?? (Defaults.valueFor(scope, 'tokenService') ? 'its cloud' : undefined);
-      if (host !== undefined && !hostNames.some((name) => issues.test(name)) && !allowsHttpsByAddress(policy)) {
+      const host = hostNames.find((name) => accepts.test(name)) ?? 'its cloud';
+      if (!hostNames.some((name) => issues.test(name)) && !allowsHttpsByAddress(policy)) {
         warnNow(scope, 'undeclared-connection',
           `its account gets no credentials for ${host}, because the policy blocks the token service: `
           + `call connectTo(Connection.external({ host: '${example}', ports: [${HTTPS_PORT}] }))`);

@@ -34,8 +34,8 @@ export const PYTHON: Required<ToolsImage> = {
   image: 'docker.io/library/python:3.13.18-alpine3.24', user: 10001, interpreter: ['python3'], memory: MIN_TOOL_MEMORY,
 };
 
-/** Part of the pod template of each `Migration`: a change would run all of them again, so it is fixed within a major version. */
-const MIGRATION_PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
+/** Part of the pod template of a `OneOffJob`, which would run again with another. It must never change. */
+const ONE_OFF_PYTHON = 'docker.io/library/python:3.13.18-alpine3.24';
 
 /** Returns the Python image of a construct: `toolsImage` of `PatternDefaults`, or else `image`. */
 export function pythonOf(scope: Construct, image = PYTHON.image): Required<ToolsImage> {
@@ -45,6 +45,5 @@ export function pythonOf(scope: Construct, image = PYTHON.image): Required<Tools
 
 /** Returns the Python image of a Job that would run again with another one. */
 export function fixedPythonImage(scope: Construct): string {
-  Defaults.noteUse(scope, Defaults.valueFor(scope, 'toolsImage') === undefined ? 'jobToolsImage' : 'toolsImage', 'toolsImage');
-  return pythonOf(scope, Defaults.valueFor<string>(scope, 'jobToolsImage') ?? MIGRATION_PYTHON).image;
+  return pythonOf(scope, ONE_OFF_PYTHON).image;
 }

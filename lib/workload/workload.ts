@@ -20,6 +20,8 @@ export interface OrderedWorkload {
   readonly rollout?: ResolvedRollout;
   /** Whether it is such a Deployment, and `replicas` isn't 0. */
   readonly hasPods?: boolean;
+  /** Whether it is a `OneOffJob` that no update of the library may run again. */
+  readonly keepsTemplate?: boolean;
 }
 
 /** A pod template whose start can be delayed. */

@@ -1,12 +1,12 @@
 import {
   Connection, EgressByName, Expose, IngressController, Peer, StatelessWebApp, StatelessWebAppProps, Tls,
 } from '../../lib';
-import { aChart, aWebApp, objectsOf, warningsOf } from '../given';
+import { aLenientChart, aWebApp, objectsOf, warningsOf } from '../given';
 
 const RDS = 'orders.abc.eu-central-1.rds.amazonaws.com';
 
 function blocked(props: Partial<StatelessWebAppProps>, change = (_: StatelessWebApp) => {}): string[] {
-  const api = aWebApp(aChart(), props);
+  const api = aWebApp(aLenientChart(), props);
   change(api);
   return warningsOf(() => objectsOf(api)).filter((line) => line.includes('blocked-address'));
 }

@@ -110,7 +110,6 @@ describe('an error names the way out', () => {
     ['patch the securityContext of the pod with { runAsGroup: 0 }', (chart) => PatternDefaults.of(chart).set({ security: { group: 0 } })],
     ['the sidecar \'proxy\': readiness probe needs a port, but the container has none: add one to its ports',
       (chart) => aWorker(chart, { sidecars: [{ name: 'proxy', readiness: Probe.http('/', { port: 9000 }) }] })],
-    ['rerunOnUpgrade is only for a OneOffJob or a Migration', (chart) => aScheduledJob(chart, { rerunOnUpgrade: true })],
     ['a UUID has 36 characters: leave it out', (chart) => new RandomSecret(chart, 'a', { keys: ['a'], format: SecretFormat.UUID, length: 32 })],
     ['last must be above first (2), got 1', (chart) => aWorker(chart).networkPolicy.allowToRange(Peer.internet(), 2, 1)],
     ['has a Secret already', (chart) => aWorker(chart).connectTo(aDatabase(chart).endpoint.withSecret(secret))],

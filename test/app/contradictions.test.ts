@@ -1,16 +1,16 @@
 import { ApiObject, Chart, Size } from 'cdk8s';
 import {
-  Capability, Connection, DnsPolicy, Expose, FileSource, GatewayController, Health, PatternDefaults, Peer,
+  Capability, Connection, DnsPolicy, Expose, FileSource, GatewayController, Health, Peer,
   PersistentFolder, PoolMode, StatelessWebAppProps, Volume,
 } from '../../lib';
 import {
-  HOME, aChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf,
+  HOME, aChart, aLenientChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf,
 } from '../given';
 
 type Props = Partial<StatelessWebAppProps>;
 
 /** The ids of the warnings of a chart. */
-function idsOf(build: (chart: Chart) => unknown, chart = aChart()): string[] {
+function idsOf(build: (chart: Chart) => unknown, chart = aLenientChart()): string[] {
   build(chart);
   return warningsOf(() => objectsOf(chart)).map((line) => /acknowledge\('([\w-]+)'/.exec(line)![1]);
 }
@@ -41,7 +41,7 @@ describe('an address in the settings of an app', () => {
 
   test('is right after the change that the warning names', () => {
     const env = { TIKA_URL: 'http://tika:9998' };
-    const chart = aChart();
+    const chart = aLenientChart();
     aWorker(chart, { env }).connectTo(tika(chart));
 
     expect(warningsOf(() => objectsOf(chart))[0]).toContain('which has only 80: use tika:80, or give a web app service: { port: 9998 }');
@@ -93,14 +93,15 @@ describe('props that contradict each other', () => {
     expect(idsOf((chart) => [aOneOffJob(chart), aWebApp(chart, { resources: { memory: GIBIBYTE } })])).toEqual(['default-memory-limit']);
   });
 
-  test('fail a strict program only if they can\'t work', () => {
-    const strict = (props: Props) => idsOf((chart) => {
-      PatternDefaults.of(chart).set({ strict: true });
+  test('fail the synthesis by default', () => {
+    const synth = (props: Props) => () => {
+      const chart = aChart();
       aWebApp(chart, props).connectTo(tika(chart));
-    });
+      objectsOf(chart);
+    };
 
-    expect(strict({ expose: Expose.gateway(route) })).toEqual(['route-on-all-listeners']);
-    expect(() => strict({ env: { URL: 'http://tika:9998' } })).toThrow('strict: URL names port 9998');
+    expect(synth({ expose: Expose.gateway(route) })).toThrow('route-on-all-listeners');
+    expect(synth({ env: { URL: 'http://tika:9998' } })).toThrow('URL names port 9998');
   });
 });
 
@@ -149,9 +150,9 @@ describe('another container with the image of an app', () => {
     expect(initContainers.map(({ resources }: any) => resources.limits.memory)).toEqual(['1Gi', '64Mi']);
   });
 
-  test('has its home, temporary folder and user name in a Job with runtimeDefaults, and no digest of its connections', () => {
+  test('has its home, temporary folder and user name in a OneOffJob, and no digest of its connections', () => {
     const chart = aChart();
-    aOneOffJob(chart, { runtimeDefaults: true }).connectTo(tika(chart));
+    aOneOffJob(chart).connectTo(tika(chart));
     const { metadata, spec } = objectsOf(chart).find(({ kind }) => kind === 'Job').spec.template;
 
     expect(spec.containers[0].env).toEqual(expect.arrayContaining([HOME, { name: 'TMP', value: '/dev/shm' }]));

@@ -15,7 +15,7 @@ function evictionsOf(chart: ReturnType<typeof aChartOn>): { annotations: { [work
     Object.entries(podTemplateOf(object).metadata.annotations ?? {}).find(([key]) => KEYS.test(key))?.join(': ') ?? '';
   return {
     annotations: Object.fromEntries(objects.map((one) => [`${one.kind} ${withoutDigest(one.metadata.name)}`, annotationOf(one)])),
-    warned: warnings.filter((line) => line.includes('job-keeps-old-defaults')).map((line) => /\[shop\/(\w+)/.exec(line)![1]),
+    warned: warnings.filter((line) => line.includes('job-may-be-evicted')).map((line) => /\[shop\/(\w+)/.exec(line)![1]),
   };
 }
 
@@ -25,17 +25,17 @@ describe('a node autoscaler', () => {
     new BootstrapJob(chart, 'seed', { image: 'a:1' });
     const { annotations, warned } = evictionsOf(chart);
 
-    expect(warned.sort()).toEqual(['import', 'migrate']);
+    expect(warned.sort()).toEqual(['import']);
     for (const [workload, annotation] of Object.entries(annotations)) {
-      const isProtected = /Job /.test(workload) && !/-credentials$| (import|migrate)$/.test(workload);
+      const isProtected = /Job |-backup-now$/.test(workload) && !/-credentials$| import$/.test(workload);
       expect([workload, annotation]).toEqual([workload, isProtected ? KARPENTER : '']);
     }
   });
 
-  test('evicts no migration with rerunOnUpgrade', () => {
+  test('evicts no migration', () => {
     const chart = aChartOn(ClusterProfile.eksAutoMode());
     const api = aWebApp(chart);
-    aMigration(chart, { before: [api], rerunOnUpgrade: true }).connectTo(api);
+    aMigration(chart, { before: [api] }).connectTo(api);
 
     expect(evictionsOf(chart)).toEqual({ annotations: { 'Deployment api': '', 'Job migrate': KARPENTER }, warned: [] });
   });

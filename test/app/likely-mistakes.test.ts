@@ -1,17 +1,17 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
-import { App, Chart, JsonPatch, Size, YamlOutputType } from 'cdk8s';
+import { App, Chart, Size, YamlOutputType } from 'cdk8s';
 import {
-  AppConfig, Expose, FileSource, Health, IngressController, Patch, PatternApp, Peer, Port, StatelessWebAppProps, Tls,
+  AppConfig, Expose, FileSource, Health, IngressController, PatternApp, Peer, Port, StatelessWebAppProps, Tls,
   TlsCertificate, Volume,
 } from '../../lib';
-import { aChart, aDatabase, aMigration, aScheduledJob, aWebApp, aWorker, objectsOf, warningsOf } from '../given';
+import { aChart, aLenientChart, aDatabase, aMigration, aScheduledJob, aWebApp, aWorker, objectsOf, warningsOf } from '../given';
 
 type Props = Partial<StatelessWebAppProps>;
 
 /** The ids of the warnings of a chart. */
-function idsOf(build: (chart: Chart) => unknown, chart = aChart()): string[] {
+function idsOf(build: (chart: Chart) => unknown, chart = aLenientChart()): string[] {
   build(chart);
   return warningsOf(() => objectsOf(chart)).map((line) => /acknowledge\('([\w-]+)'/.exec(line)![1]);
 }
@@ -21,7 +21,7 @@ const [IMAGE, LISTENS, HEAP] = ['image-needs-settings', 'listens-elsewhere', 'he
 
 describe('a valid web app that can\'t work as intended', () => {
   test('gets a warning with what a well-known image needs', () => {
-    expect(warningsOf(() => objectsOf(aWebApp(aChart(), { image: 'nginx:1.27', port: 80 })))).toEqual([
+    expect(warningsOf(() => objectsOf(aWebApp(aLenientChart(), { image: 'nginx:1.27', port: 80 })))).toEqual([
       expect.stringContaining('nginx:1.27 doesn\'t respond to the default probes /readyz and /healthz, so its pods never become ready: set health'),
       expect.stringContaining('writes to /var/cache/nginx and /var/run, but the root file system is read-only: mount a Volume.scratch() there, or use StaticSite'),
     ]);
@@ -49,7 +49,6 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ command: ['api', 'migrate', '&&', 'api', 'serve'] }, ['command-without-shell']],
     [{ command: ['api'], args: ['--bind=0.0.0.0:$PORT'] }, ['command-without-shell']],
     [{ command: ['/start.sh', '$PORT'] }, []],
-    [{ command: ['./api serve --all'] }, ['command-in-one-string']],
     [{ env: { PORT: '3000' } }, [LISTENS]],
     [{ env: { ASPNETCORE_URLS: 'http://+:5000' } }, [LISTENS]],
     [{ env: { LISTEN_ADDR: '127.0.0.1:8080' } }, [LISTENS]],
@@ -70,10 +69,13 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ env: { GOMEMLIMIT: '1GiB' } }, [HEAP]],
     [{ init: [{ name: 'a', command: ['java', '-Xmx512m'] }] }, [HEAP]],
     [{ env: { JAVA_OPTS: '-Xmx192m', GOMEMLIMIT: '200000000' } }, []],
-    [{ command: ['npm start'] }, ['command-in-one-string']],
     [{ command: ['/my scripts/run.sh'] }, []],
   ])('%j has the warnings %j', (props, ids) => {
     expect(idsOf((chart) => aWebApp(chart, props))).toEqual(ids);
+  });
+
+  test.each(['./api serve --all', 'npm start', 'node server.js'])('the command %j in one string is an error', (command) => {
+    expect(() => aWebApp(aLenientChart(), { command: [command] })).toThrow('no shell splits a command');
   });
 
   test('is checked with its shared variables', () => {
@@ -151,7 +153,7 @@ describe('an Ingress that its controller doesn\'t serve as written', () => {
     const shared = { host, tls: Tls.fromController(), controller: IngressController.awsAlb({ cidrs: ['10.0.0.0/24'], group: 'shop' }) };
     for (const apps of [[first, second], [second, first]]) {
       expect(idsOf((chart) => apps.map(([path, ...additionalPaths], i) =>
-        aWebApp(chart, { expose: Expose.ingress({ ...shared, path, additionalPaths }) }, `app-${i}`)))).toEqual(ids);
+        aWebApp(chart, { expose: Expose.ingress({ ...shared, path, additionalPaths }) }, `app-${i}`)))).toEqual(['missing-readiness-gate', ...ids]);
     }
   });
 });
@@ -159,39 +161,30 @@ describe('an Ingress that its controller doesn\'t serve as written', () => {
 describe('a plain App', () => {
   const twice = (chart: Chart) => [aWorker(chart), aWorker(new Chart(App.of(chart), 'other', { namespace: 'other' }))];
 
-  test.each([
-    [App, YamlOutputType.FILE_PER_RESOURCE, 4],
-    [App, YamlOutputType.FOLDER_PER_CHART_FILE_PER_RESOURCE, 0],
-    [App, YamlOutputType.FILE_PER_CHART, 0],
-    [PatternApp, YamlOutputType.FILE_PER_RESOURCE, 0],
-  ])('warns of each object that it would overwrite: %#', (Type, yamlOutputType, count) => {
-    expect(idsOf(twice, aChart('shop', new Type({ yamlOutputType })))).toEqual(Array(count).fill('lost-with-plain-app'));
+  test('fails if it would overwrite an object', () => {
+    const chart = aLenientChart('shop', new App({ yamlOutputType: YamlOutputType.FILE_PER_RESOURCE }));
+
+    expect(() => idsOf(twice, chart)).toThrow('to the same file, so one of them is lost');
   });
 
-  test.each([['{{ .Name }}', ['lost-with-plain-app']], ['{{ .Values.name }}', []]])('in a Helm chart, with %s, warns of %j', (FORMAT, ids) => {
+  test.each([
+    [App, YamlOutputType.FOLDER_PER_CHART_FILE_PER_RESOURCE],
+    [App, YamlOutputType.FILE_PER_CHART],
+    [PatternApp, YamlOutputType.FILE_PER_RESOURCE],
+  ])('accepts equal names in other files: %#', (Type, yamlOutputType) => {
+    expect(idsOf(twice, aChart('shop', new Type({ yamlOutputType })))).toEqual([]);
+  });
+
+  test('in a Helm chart, fails for a {{ that isn\'t meant for Helm', () => {
     const folder = mkdtempSync(join(tmpdir(), 'helm-'));
-    mkdirSync(join(folder, 'templates'));
+    const outdir = join(folder, 'templates');
+    mkdirSync(outdir);
     writeFileSync(join(folder, 'Chart.yaml'), '');
-    const found = idsOf((chart) => aWorker(chart, { env: { FORMAT } }), aChart('shop', new App({ outdir: join(folder, 'templates') })));
+    const idsWith = (FORMAT: string) =>
+      idsOf((chart) => aWorker(chart, { env: { FORMAT } }), aLenientChart('shop', new App({ outdir })));
+
+    expect(() => idsWith('{{ .Name }}')).toThrow('Helm evaluates the {{');
+    expect(idsWith('{{ .Values.name }}')).toEqual([]);
     rmSync(folder, { recursive: true });
-
-    expect(found).toEqual(ids);
-  });
-});
-
-describe('a patch with a value that no prop accepts', () => {
-  test.each([
-    [{ securityContext: { runAsGroup: 0 } }, []],
-    [{ securityContext: { runAsGroup: 1 } }, ['patch-bypasses-prop']],
-    [{ securityContext: { supplementalGroups: [5, 0] } }, []],
-    [{ volumes: [{ name: 'a', nfs: { server: 'a', path: '/' } }] }, []],
-  ])('isn\'t referred to a prop: %j', (spec, ids) => {
-    expect(idsOf((chart) => Patch.of(aWorker(chart)).merge({ spec: { template: { spec } } }))).toEqual(ids);
-  });
-
-  test('isn\'t referred to a prop as a JSON patch', () => {
-    const patch = JsonPatch.add('/spec/template/spec/securityContext/runAsUser', 0);
-
-    expect(idsOf((chart) => aWorker(chart).deployment.addJsonPatch(patch))).toEqual([]);
   });
 });

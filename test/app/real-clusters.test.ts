@@ -4,7 +4,7 @@ import {
 } from '../../lib';
 import { WARNING } from '../../lib/core';
 import { objectOf, objectsOf } from '../declared';
-import { HOME, aChart, aDatabase, aWebApp } from '../given';
+import { HOME, aChart, aLenientChart, aDatabase, aWebApp } from '../given';
 
 const templateOf = (props: Partial<StatelessWebAppProps> = {}): any => objectOf(aWebApp(aChart(), props), 'Deployment', 'api').spec.template;
 const ingressOf = (given: Partial<IngressExposure>): any => objectOf(aWebApp(aChart(), {
@@ -21,7 +21,8 @@ describe('pods on clusters with changing nodes', () => {
   test('select Linux nodes, and the architecture of the image if it has only one', () => {
     expect(templateOf().spec.nodeSelector).toEqual({ 'kubernetes.io/os': 'linux' });
     expect(templateOf({ scheduling: { architecture: Architecture.ARM64 } }).spec.nodeSelector).toEqual({ 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'arm64' });
-    const pods = objectsOf(aDatabase(aChart(), { architecture: Architecture.ARM64 })).flatMap(({ spec }) => spec?.template?.spec ?? []);
+    const pods = objectsOf(aDatabase(aChart(), { scheduling: { architecture: Architecture.ARM64 } }))
+      .flatMap(({ spec }) => spec?.template?.spec ?? []);
     expect(pods.map(({ nodeSelector }) => nodeSelector['kubernetes.io/arch'])).toEqual(['arm64', 'arm64', 'arm64']);
   });
 });
@@ -39,7 +40,7 @@ describe('dual-stack clusters', () => {
 describe('StatelessWebApp with zero replicas', () => {
   test('warns that nothing serves requests', () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation();
-    const app = aWebApp(aChart(), { replicas: 0 });
+    const app = aWebApp(aLenientChart(), { replicas: 0 });
     const { spec, metadata } = objectOf(app, 'Deployment', 'api');
     expect(spec.replicas).toBe(0);
     expect(metadata.annotations['kube-score/ignore']).toContain('deployment-replicas');

@@ -2,7 +2,7 @@ import { Duration, Size } from 'cdk8s';
 import {
   Account, AppSecret, BootstrapJob, Connection, PlainConfigMap, RabbitmqEngineProps, RandomSecret, Rollout, ScalingTrigger, VerticalUpdateMode,
 } from '../../lib';
-import { aBroker, aChart, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, rabbitmq } from '../given';
+import { aBroker, aChart, aLenientChart, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, rabbitmq } from '../given';
 import { podOf, workloadOf } from '../pod/given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
@@ -70,7 +70,7 @@ describe.each([
   ['job', 'dead', 'queueScaling.queue is \'job\', and the virtual host \'/\' declares jobs'],
 ])('an undeclared name among %s and %s', (queue, deadLetterExchange, message) => {
   function synth(access?: RabbitmqEngineProps['access']): void {
-    const [chart, virtualHosts] = [aChart(), [{ name: '/', queues: [{ name: 'jobs', deadLetterExchange }], exchanges: [{ name: 'dead' }] }]];
+    const [chart, virtualHosts] = [aLenientChart(), [{ name: '/', queues: [{ name: 'jobs', deadLetterExchange }], exchanges: [{ name: 'dead' }] }]];
     const broker = aBroker(chart, undefined, { engine: rabbitmq({ virtualHosts, access }), accounts: [{ name: 'app' }] });
     aWorker(chart, { queueScaling: { broker, queue, messagesPerPod: 1, maxReplicas: 3 } }).connectTo(broker);
     objectsOf(chart);
@@ -91,7 +91,7 @@ describe.each([
 
 describe('a job', () => {
   test('runs indexed pods in parallel, with a failure policy', () => {
-    const props = { completions: 6, parallelism: 2, indexed: true, failOnExitCodes: [9, 2], ignoreDisruptions: true };
+    const props = { completions: 6, parallelism: 2, indexed: true, retries: 3, failOnExitCodes: [9, 2], ignoreDisruptions: true };
     const rules = [{ action: 'Ignore' }, { action: 'FailJob', onExitCodes: { containerName: 'a', values: [2, 9] } }];
     const spec = { completions: 6, parallelism: 2, completionMode: 'Indexed', backoffLimitPerIndex: 3, podFailurePolicy: { rules } };
 
@@ -108,7 +108,7 @@ describe('a job', () => {
     ...['0 3 * * *', '*/5 * * * *', '30 2 * * 1-5', '30 2 1 * *'].map((schedule) => [schedule, 'Europe/Berlin', '']),
     ['30 2 * * *', 'Asia/Tokyo', ''],
   ])('at %s in %s warns: %j', (schedule, timeZone, effect) => {
-    objectsOf(aScheduledJob(aChart(), { schedule, timeZone }));
+    objectsOf(aScheduledJob(aLenientChart(), { schedule, timeZone }));
 
     expect(warn.mock.calls).toEqual(effect === '' ? [] : [[expect.stringContaining(`schedule '${schedule}' ${effect}, when`)]]);
   });
@@ -150,7 +150,7 @@ describe('an app', () => {
   });
 
   test('warns once of a host without addresses', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     [aWebApp(chart), aWorker(chart)].forEach((one) => one.connectTo(Connection.external({ host: 's3.example.com', ports: [443] })));
     objectsOf(chart);
 

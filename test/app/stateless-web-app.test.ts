@@ -91,7 +91,7 @@ describe('StatelessWebApp with only the required props', () => {
 
   test('exposes its objects as properties', () => {
     expect(ApiObject.of(app)).toBe(app.deployment);
-    expect([app.deployment, app.service, app.serviceAccount, app.disruptionBudget].map((object) => object?.kind))
+    expect([app.deployment, app.service, app.ownServiceAccount, app.podDisruptionBudget].map((object) => object?.kind))
       .toEqual(['Deployment', 'Service', 'ServiceAccount', 'PodDisruptionBudget']);
     expect([app.autoscaler, app.ingress]).toEqual([undefined, undefined]);
   });
@@ -124,7 +124,7 @@ describe('StatelessWebApp container options', () => {
   });
 
   test('derive the termination grace period from the preStop sleep and the drain time', () => {
-    expect(podOf({ lifecycle: { preStopSleep: Duration.seconds(15), drain: Duration.minutes(1) } }).terminationGracePeriodSeconds).toBe(80);
+    expect(podOf({ lifecycle: { preStopSleep: Duration.seconds(15), shutdownTimeout: Duration.minutes(1) } }).terminationGracePeriodSeconds).toBe(80);
     expect(podOf({ lifecycle: { terminationGrace: Duration.minutes(5) } }).terminationGracePeriodSeconds).toBe(300);
   });
 
@@ -162,7 +162,8 @@ describe('StatelessWebApp with an Ingress', () => {
   test('routes the host to the Service, with TLS from cert-manager', () => {
     const ingress = objectOf(exposed(Tls.certManager('letsencrypt')), 'Ingress', 'api');
     expect(ingress.metadata.annotations).toEqual({
-      'cert-manager.io/cluster-issuer': 'letsencrypt', 'example.com/limit': '10', 'traefik.ingress.kubernetes.io/router.entrypoints': 'websecure',
+      'cert-manager.io/cluster-issuer': 'letsencrypt', 'example.com/limit': '10',
+      'traefik.ingress.kubernetes.io/router.middlewares': 'shop-api-https@kubernetescrd',
     });
     expect(ingress.spec).toEqual({
       ingressClassName: 'traefik',
@@ -183,7 +184,7 @@ describe('StatelessWebApp with an Ingress', () => {
   });
 
   test('allows connections from the ingress controller', () => {
-    const policy = objectOf(exposed(Tls.none(), IngressController.of('alb', Peer.cidrs(['10.0.0.0/16']))), 'NetworkPolicy', 'api');
+    const policy = objectOf(exposed(Tls.none(), IngressController.of('edge', Peer.cidrs(['10.0.0.0/16']))), 'NetworkPolicy', 'api');
     expect(policy.spec.ingress).toEqual([{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }], ports: [{ protocol: 'TCP', port: 8080 }, { protocol: 'TCP', port: 'http' }] }]);
   });
 });

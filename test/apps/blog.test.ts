@@ -3,11 +3,11 @@ import { join } from 'path';
 import { App } from 'cdk8s';
 import { Blog } from '../../apps/blog/blog';
 import { brokenReferences } from '../../lib/replicated/references';
-import { objectOf, objectsOf } from '../given';
+import { objectOf, objectsOf, withTestData } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const FOLDER = join(__dirname, '..', '..', 'apps', 'blog', 'server');
-const aBlog = () => new Blog(new App(), 'blog');
+const aBlog = () => new Blog(withTestData(new App()), 'blog');
 
 describe('manifests of the blog example', () => {
   test('mount the database binding in the web app', () => {

@@ -2,13 +2,13 @@ import { App, Size } from 'cdk8s';
 import { Events, EventsProps } from '../../apps/events/events';
 import { NatsEngine } from '../../apps/events/nats-engine';
 import { BrokerAccount, Durability, MessageBroker, MessageBrokerProps } from '../../lib';
-import { aChart, objectOf } from '../given';
+import { aLenientChart, objectOf } from '../given';
 
 function aNats(props: Partial<MessageBrokerProps> = {}): MessageBroker {
-  return new MessageBroker(aChart(), 'events', { engine: new NatsEngine(), storage: { size: Size.gibibytes(10) }, ...props });
+  return new MessageBroker(aLenientChart(), 'events', { engine: new NatsEngine(), storage: { size: Size.gibibytes(10) }, ...props });
 }
 
-const anApp = (props?: EventsProps) => new Events(new App(), 'events', props);
+const anApp = (props?: EventsProps) => new Events(App.of(aLenientChart('empty')), 'events', props);
 const configuration = (broker: MessageBroker): string => objectOf(broker, 'ConfigMap', 'events-config').data['nats.conf'];
 const member = (broker: MessageBroker) => objectOf(broker, 'StatefulSet', 'events').spec.template.spec.containers[0];
 const variables = (broker: MessageBroker): any =>

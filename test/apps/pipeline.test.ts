@@ -3,11 +3,11 @@ import { join } from 'path';
 import { App } from 'cdk8s';
 import { Pipeline } from '../../apps/pipeline/pipeline';
 import { brokenReferences } from '../../lib/replicated/references';
-import { objectOf, objectsOf } from '../given';
+import { objectOf, objectsOf, withTestData } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const FOLDER = join(__dirname, '..', '..', 'apps', 'pipeline', 'server');
-const aPipeline = () => new Pipeline(new App(), 'pipeline');
+const aPipeline = () => new Pipeline(withTestData(new App()), 'pipeline');
 const from = (instance: string) => ({ podSelector: { matchLabels: expect.objectContaining({ 'app.kubernetes.io/instance': instance }) } });
 
 describe('manifests of the pipeline example', () => {

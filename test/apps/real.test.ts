@@ -25,7 +25,7 @@ describe('manifests of public applications', () => {
   afterAll(() => jest.restoreAllMocks());
 
   describe.each(sampleOf(VARIANTS, 7))('$name, $form', ({ make }) => {
-    const objects = (): any[] => make().charts.flatMap((chart) => objectsOf(chart));
+    const objects = (): any[] => objectsOf(make());
 
     test('are valid for the schemas of all supported Kubernetes versions', () => {
       const all = objects();

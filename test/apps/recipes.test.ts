@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, readdirSync } from 'fs';
 import { basename, join } from 'path';
 import { Chart } from 'cdk8s';
-import { PatternApp, PatternDefaults } from '../../lib';
-import { objectsOf } from '../given';
+import { PatternApp } from '../../lib';
+import { objectsOf, withTestData } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const ROOT = join(__dirname, '../..');
@@ -14,10 +14,9 @@ const unindented = (text: string): string => text.replace(/^ +/gm, '');
 describe.each(RECIPES)('the recipe %s', (name) => {
   const source = read(`apps/recipes/${name}.ts`);
 
-  test('synthesises valid objects with `strict`, and prints no warning', async () => {
+  test('synthesises valid objects, and needs no acknowledgement', async () => {
     const [recipe] = Object.values<(chart: Chart) => unknown>(await import(`../../apps/recipes/${name}`));
-    const app = new PatternApp();
-    PatternDefaults.of(app).set({ strict: true });
+    const app = withTestData(new PatternApp());
     const chart = new Chart(app, name, { namespace: name });
 
     recipe(chart);
@@ -27,7 +26,7 @@ describe.each(RECIPES)('the recipe %s', (name) => {
   });
 
   test('is in the manual as its scenario runs it', () => {
-    const [, body] = /^export function .*\n(?:.*Edition.*\n)?([^]+)^}/m.exec(source)!;
+    const [, body] = /^export function .*\n([^]+)^}/m.exec(source)!;
 
     expect(unindented(read('docs/how-to/applications.md'))).toContain(unindented(body));
     expect(existsSync(join(ROOT, `test/e2e/recipes/${name === 'seaweedfs' ? 'directus' : name}.test.ts`))).toBe(true);

@@ -8,7 +8,7 @@ import { aStore } from '../backup/given';
 import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq, withoutDigest } from '../given';
 import { inFolder } from '../output';
 import { describeWithPython } from '../python';
-import { renderForAdmin } from '../security/accounts';
+import { render } from '../security/accounts';
 import { sampleOf } from '../sweep';
 
 function allEngines(props: object): any[] {
@@ -55,9 +55,9 @@ describeWithPython('a pod has exactly the modules that its entry points import',
 
   // the last column has the imports of the features that are off
   describe.each(sampleOf<[string, () => any[], RegExp]>([
-    ['all constructs and features', renderForAdmin, /controller_metrics/],
+    ['all constructs and features', render, /controller_metrics/],
     ['required props', () => allEngines({}), /backup|expansion|upgrade_agent|controller_metrics/],
-    ['backup and metrics', () => allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history|backup_pod/],
+    ['backup and metrics', () => allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
     ['restoreFrom', () => allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor|controller_metrics/],
   ], 4))('with %s', (_, objects, isOff) => {
     test.each(sampleOf(volumesOf(objects()), 7))('in $workload', ({ workload, files, named }) => {

@@ -1,15 +1,11 @@
 import { JsonPatch } from 'cdk8s';
-import { PatternDefaults } from '../../lib';
-import { analyzeUpdate } from '../../lib/analysis/updates';
-import { aChart, aDatabase, objectOf, objectsOf } from '../given';
+import { aChart, aDatabase, objectOf } from '../given';
 import { aStore } from './given';
 
 const NAME = 'orders-backup-now';
 
-function database(props: object = {}, namespaceAdmin = true) {
-  const chart = aChart();
-  PatternDefaults.of(chart).set({ namespaceAdmin });
-  return aDatabase(chart, { backup: { store: aStore() }, ...props });
+function database(props: object = {}) {
+  return aDatabase(aChart(), { backup: { store: aStore() }, ...props });
 }
 
 describe('the ReplicaSet of the first backup', () => {
@@ -31,12 +27,5 @@ describe('the ReplicaSet of the first backup', () => {
   test('leaves its number to the controller, unless that hibernates', () => {
     expect([false, true].map((hibernate) => objectOf(database({ hibernate }), 'ReplicaSet', NAME).spec.replicas))
       .toEqual([undefined, 0]);
-  });
-
-  test.each([true, false])('comes and goes with a restart of only the controller (%s)', (isAdded) => {
-    const { findings } = analyzeUpdate(objectsOf(database({}, !isAdded)), objectsOf(database({}, isAdded)));
-
-    expect(findings.map(({ rule, object }) => `${rule} ${object.metadata.name}`))
-      .toEqual(['restart orders-controller']);
   });
 });

@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import { Account, AppSecret, BackupStore, ClusterBackup, Metrics, PatternDefaults, Peer, RecoveryTarget, ReplicatedDatabase, StorageClass } from '../../lib';
 import { withoutOnDemand } from '../../lib/analysis/objects';
 import { brokenReferences } from '../../lib/replicated/references';
-import { aChart, aKeyValueStore, objectOf, objectsOf } from '../given';
+import { aChart, aKeyValueStore, aLenientChart, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { CIDRS, COMPLETE, MINIMAL, PASSPHRASE, aCluster, aStore } from './given';
 
@@ -105,12 +105,10 @@ describe('a store', () => {
     expect(objectOf(cluster, 'NetworkPolicy', 'orders').spec.egress).toContainEqual({ to: [{ podSelector: { matchLabels: { app: 'minio' } } }], ports: [{ port: 9000, protocol: 'TCP' }] });
   });
 
-  test('gives its cloud identity to the ServiceAccounts that use it, with egress to the token service', () => {
-    const warn = jest.spyOn(console, 'warn').mockImplementation();
+  test('gives its cloud identity to the ServiceAccounts that use it', () => {
     const objects = objectsOf(withBackup({ store: aStore({ credentials: undefined, account: Account.aws('arn:aws:iam::123456789012:role/backups') }) }));
     expect(objects.filter(({ metadata }) => metadata.annotations?.['eks.amazonaws.com/role-arn']).map(({ metadata }) => metadata.name))
       .toEqual(['orders', 'orders-backup', 'orders-drill']);
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('sts.eu-central-1.amazonaws.com'));
   });
 });
 
@@ -123,7 +121,8 @@ describe('a restored cluster', () => {
 
   test('warns if its default database has another name than that of the source', () => {
     const warn = jest.spyOn(console, 'warn').mockImplementation();
-    ['orders', 'copy'].forEach((name) => objectsOf(aCluster({ name, databases: undefined, restoreFrom: { store, path: 'shop/orders' } })));
+    ['orders', 'copy'].forEach((name) =>
+      objectsOf(aCluster({ name, databases: undefined, restoreFrom: { store, path: 'shop/orders' } }, COMPLETE, aLenientChart())));
     expect(warn.mock.calls).toEqual([[expect.stringContaining('apps get the default database \'copy\', which may be empty')]]);
   });
 

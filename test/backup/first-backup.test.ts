@@ -3,15 +3,14 @@ import type { IConstruct } from 'constructs';
 import { BackupStore, Patch } from '../../lib';
 import { topologyOf } from '../../lib/analysis/topology';
 import { aChart, aDatabase, aStatefulApp, filesOf, objectOf, objectsOf } from '../given';
-import { aStore } from './given';
 
-const withBackup = (store = aStore(), suspend?: boolean) => aDatabase(aChart(), { backup: { store, suspend } });
+const withBackup = (store = BackupStore.snapshots(), suspend?: boolean) => aDatabase(aChart(), { backup: { store, suspend } });
 const specOf = (scope: IConstruct, name: string) => objectOf(scope, 'CronJob', name).spec;
 const podOf = (scope: IConstruct, name: string) => specOf(scope, name).jobTemplate.spec.template.spec;
 
-describe('the CronJob of the first backup', () => {
-  test.each([['S3', aStore()], ['snapshots', BackupStore.snapshots()]])('runs the Job of the scheduled backup on request: %s', (_, store) => {
-    const database = withBackup(store);
+describe('the CronJob of the first snapshot', () => {
+  test('runs the Job of the scheduled backup on request', () => {
+    const database = withBackup();
     const { onDemand } = JSON.parse(filesOf(database, 'orders-controller', 'controller')['want.json']).backupStatus;
     const { schedule, startingDeadlineSeconds, jobTemplate } = specOf(database, onDemand.cronJob);
 
@@ -21,7 +20,7 @@ describe('the CronJob of the first backup', () => {
   });
 
   test('is suspended with it', () => {
-    expect(specOf(withBackup(aStore(), true), 'orders-backup-now').suspend).toBe(true);
+    expect(specOf(withBackup(undefined, true), 'orders-backup-now').suspend).toBe(true);
   });
 
   test('has its patches, and a patch of all CronJobs only once', () => {

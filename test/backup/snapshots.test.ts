@@ -5,7 +5,7 @@ import { Chart, Size } from 'cdk8s';
 import { BackupStore, FolderBackup, Metrics, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
 import { MemoEngine } from '../engines/memo';
-import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
+import { aBroker, aChart, aLenientChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
 import { testWithPython } from '../python';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { aStore } from './given';
@@ -20,7 +20,7 @@ const restoreFrom = { backup: 'queue-20261124-020000' };
 
 const drill = { command: ['queue', 'verify'] };
 
-const anApp = (props: Partial<StatefulAppProps> = {}) => Chart.of(aStatefulApp(aChart(), { members: 2, volumes, ...props }));
+const anApp = (props: Partial<StatefulAppProps> = {}) => Chart.of(aStatefulApp(aLenientChart(), { members: 2, volumes, ...props }));
 const settingsOf = (chart: Chart) => JSON.parse(objectsOf(chart).find(({ data }) => data?.['settings.json']).data['settings.json']);
 const execRules = (chart: Chart, role: string) => objectOf(chart, 'Role', role).rules.filter(({ resources }: any) => resources[0] === 'pods/exec');
 
@@ -28,7 +28,7 @@ const alertsOf = (chart: Chart, name: string) => objectOf(chart, 'PrometheusRule
 const BACKUP_ALERTS = ['BackupStatusMissing', 'BackupMissing', 'BackupTooOld', 'BackupFailed'];
 
 function aFolderBackup(backup: SnapshotBackup): Chart {
-  const chart = aChart();
+  const chart = aLenientChart();
   new FolderBackup(chart, 'backup', { folder: new PersistentFolder(chart, 'uploads', { size }), backup });
   return chart;
 }
@@ -123,7 +123,7 @@ describe('the check of restored claims', () => {
 
   test('guards a custom engine', () => {
     const engine = new MemoEngine(() => ({ clientUri: 'memo://{username}:{password}@{host}:{port}/{database}' }));
-    const database = aDatabase(aChart(), { engine, restoreFrom: { store, path: 'orders-20261124-020000' } });
+    const database = aDatabase(aLenientChart(), { engine, restoreFrom: { store, path: 'orders-20261124-020000' } });
     expect(initOf(Chart.of(database))[0].command.at(-1)).toBe('/restored/data');
   });
 
@@ -155,7 +155,7 @@ describe('a PersistentFolder', () => {
 });
 
 describe('a database with a snapshot store', () => {
-  const chart = Chart.of(aDatabase(aChart(), { backup: { store }, restoreFrom: { store, path: 'orders-20261124-020000' } }));
+  const chart = Chart.of(aDatabase(aLenientChart(), { backup: { store }, restoreFrom: { store, path: 'orders-20261124-020000' } }));
 
   test('snapshots and restores the volume of each member', () => {
     expect(settingsOf(chart).groups).toEqual([0, 1, 2].map((i) => ({ [`data-orders-${i}`]: `-data-${i}` })));
@@ -167,7 +167,7 @@ describe('a database with a snapshot store', () => {
   });
 
   test('has the same members as without backups', () => {
-    expect(objectOf(chart, 'StatefulSet', 'orders').spec).toEqual(aDatabase(aChart()).statefulSet.toJson().spec);
+    expect(objectOf(chart, 'StatefulSet', 'orders').spec).toEqual(aDatabase(aLenientChart()).statefulSet.toJson().spec);
   });
 
   test('has the alerts of its controller', () => {

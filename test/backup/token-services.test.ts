@@ -1,7 +1,8 @@
 import { execFileSync } from 'child_process';
 import { join } from 'path';
-import { Account, BackupStore } from '../../lib';
-import { objectsOf } from '../given';
+import { App } from 'cdk8s';
+import { Account, BackupStore, EgressByName } from '../../lib';
+import { aChart, objectsOf } from '../given';
 import { testWithPython } from '../python';
 import { CIDRS, aCluster, aStore } from './given';
 
@@ -26,16 +27,13 @@ const gcs = (account: Account) => BackupStore.gcs({ bucket: 'backups', cidrs: CI
 const azure = (account: Account, endpoint?: string) =>
   BackupStore.azure({ storageAccount: 'acme', container: 'backups', cidrs: CIDRS, account, endpoint });
 
-function warningsOf(store: BackupStore): string {
-  const warn = jest.spyOn(console, 'warn').mockImplementation();
-  objectsOf(aCluster({ backup: { store } }));
-  return warn.mock.calls.join('\n');
+/** The policy of a plugin with host names shows where the pods may go. */
+function tokenHostsOf(store: BackupStore): string[] {
+  const chart = aChart();
+  EgressByName.of(chart.node.root as App).useCilium();
+  const policies = objectsOf(aCluster({ backup: { store } }, undefined, chart)).filter(({ kind }) => kind === 'CiliumNetworkPolicy');
+  return [...new Set(JSON.stringify(policies).match(/\b(sts|login)\.[\w.-]+\w/g))].sort();
 }
-
-/** Each host without CIDR blocks has a warning. */
-const tokenHostsOf = (store: BackupStore) => [...new Set(warningsOf(store).match(/\b(sts|login)\.[\w.-]+\w/g))];
-
-afterEach(() => jest.restoreAllMocks());
 
 describe('egress to the token service', () => {
   test.each(REGIONS)('in %s stays in the partition', (region, domain, others) => {
@@ -61,8 +59,9 @@ describe('egress to the token service', () => {
 
 describe.each(Object.entries({ s3, gcs, azure }))('a store of the type %s', (type, store) => {
   test.each<[string, Account]>([['s3', AWS], ['s3', Account.eksPodIdentity()], ['gcs', GCP], ['azure', AZURE]])(
-    'warns of an identity for %s exactly if that is another cloud', (cloud, account) => {
+    'rejects an identity for %s exactly if that is another cloud', (cloud, account) => {
       const message = `account is an identity for BackupStore.${cloud}(), and gives no access to BackupStore.${type}()`;
-      expect(warningsOf(store(account)).includes(message)).toBe(cloud !== type);
+      const create = expect(() => aCluster({ backup: { store: store(account) } }));
+      (cloud === type ? create.not : create).toThrow(message);
     });
 });

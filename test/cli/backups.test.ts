@@ -94,8 +94,8 @@ describe('the pod needs only the Secrets of the store', () => {
     expect(command.slice(-ending.length)).toEqual(ending);
     expect(volumeMounts.map(({ mountPath }: any) => mountPath).sort()).toEqual(['/etc/backup', '/etc/backup-job', '/tmp']);
     expect(volumes.map(({ name }: any) => name).sort()).toEqual(volumeMounts.map(({ name }: any) => name).sort());
-    expect([...new Set(sources.flatMap(({ configMap }: any) => configMap?.name ?? []))])
-      .toEqual(items.filter(({ kind }) => kind === 'ConfigMap').map(({ metadata }) => metadata.name));
+    expect([...new Set(sources.flatMap(({ configMap }: any) => configMap?.name ?? []))].sort())
+      .toEqual(items.filter(({ kind }) => kind === 'ConfigMap').map(({ metadata }) => metadata.name).sort());
     expect(['s3-keys', 'encryption']).toEqual(expect.arrayContaining(sources.flatMap(({ secret }: any) => secret?.name ?? [])));
     expect(env.filter(({ valueFrom }: any) => valueFrom)).toEqual([]);
     expect(pod.spec.automountServiceAccountToken).toBe(false);
@@ -105,11 +105,9 @@ describe('the pod needs only the Secrets of the store', () => {
   });
 
   test('a cloud identity keeps the name of its ServiceAccount', async () => {
-    const warn = jest.spyOn(console, 'warn').mockImplementation();
     const role = 'arn:aws:iam::123456789012:role/backups';
     const { pod, items } = await planned(database({ backup: { store: aStore({ credentials: undefined, account: Account.aws(role) }) } }));
 
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('sts.amazonaws.com'));
     expect(pod.spec.serviceAccountName).toBe('orders-backup');
     expect(items[0].metadata).toMatchObject({ name: 'orders-backup', annotations: { 'eks.amazonaws.com/role-arn': role } });
   });

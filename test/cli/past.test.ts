@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import * as fc from 'fast-check';
-import { AppSecret, BackupStore, Edition, PatternDefaults } from '../../lib';
+import { AppSecret, BackupStore } from '../../lib';
 import { copyObjects, restoresFromStore } from '../../lib/cli/databases/past/copy-job';
 import { tableCalled } from '../../lib/cli/databases/past/rows/table';
 import { parseTime } from '../../lib/cli/databases/past/time';
@@ -71,9 +71,8 @@ describe('the time of --at', () => {
 });
 
 describe.each([['postgresql', postgresql], ['mysql', mysql]])('the copy of %s', (engine, engineOf) => {
-  test.each([undefined, Edition.V2027])('is the drill\'s pod without its token and password (%#)', (edition) => {
+  test('is the drill\'s pod without its token and password', () => {
     const chart = aChart();
-    PatternDefaults.of(chart).set({ edition, strict: false });
     const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
     const store = BackupStore.s3({ bucket: 'backups', region: 'eu-west-1', credentials, cidrs: ['203.0.113.0/24'] });
     aDatabase(chart, { engine: engineOf(), storage: { size: Size.gibibytes(10) }, backup: { store } });

@@ -1,3 +1,4 @@
+import { App } from 'cdk8s';
 import { FileSource } from '../../lib';
 import { withProgramDigests } from '../../lib/cli/jest';
 import { aChart, aDatabase, aKeyValueStore, aMigration, aWebApp } from '../given';
@@ -7,7 +8,7 @@ test('a snapshot has a digest for each of the library\'s programs, and all else 
   const app = aWebApp(chart, { files: { '/etc/app/settings.py': FileSource.text('DEBUG = False\n') } });
   aMigration(chart, { before: [app] }).connectTo(aDatabase(chart));
   aKeyValueStore(chart);
-  const objects: any[] = withProgramDigests(chart);
+  const objects: any[] = withProgramDigests(App.of(chart));
   const programs = objects.flatMap(({ data }) => Object.entries<string>(data ?? {})).filter(([name]) => /\.(py|sh)$/.test(name));
   const withoutPrograms = (all: unknown) => JSON.stringify(all, (key, value) => /\.(py|sh)$/.test(key) ? '' : value);
 

@@ -43,7 +43,7 @@ class NatsEngine extends Engine {
 }
 
 const app = new App();
-PatternDefaults.of(app).set({ labels: { 'example.com/team': 'shop' }, pull: { secrets: ['registry'] }, resources: { tools: { memory: Size.mebibytes(128) } } });
+PatternDefaults.of(app).set({ labels: { 'example.com/team': 'shop' }, imagePull: { secrets: ['registry'] }, resources: { tools: { memory: Size.mebibytes(128) } } });
 const chart = new Chart(app, 'shop', { namespace: 'shop' });
 
 const orders = new ReplicatedDatabase(chart, 'orders', {

@@ -56,7 +56,7 @@ class NatsEngine(Engine):
 
 app = App()
 PatternDefaults.of(app).set(
-    labels={'example.com/team': 'shop'}, pull=ImagePull(secrets=['registry']),
+    labels={'example.com/team': 'shop'}, image_pull=ImagePull(secrets=['registry']),
     resources=ResourceDefaults(tools=Resources(memory=Size.mebibytes(128))))
 chart = Chart(app, 'shop', namespace='shop')
 

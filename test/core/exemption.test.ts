@@ -22,14 +22,14 @@ describe('linter exemptions of an app', () => {
   const annotationsOf = (props: Parameters<typeof aWebApp>[1]) => objectOf(aWebApp(aChart(), props), 'Deployment', 'api').metadata.annotations;
 
   test('an image with a digest and pull policy Always needs no exemption', () => {
-    expect(annotationsOf({ image: `ghcr.io/acme/api:1.4.2@sha256:${'a'.repeat(64)}`, pull: { policy: ImagePullPolicy.ALWAYS } }))
+    expect(annotationsOf({ image: `ghcr.io/acme/api:1.4.2@sha256:${'a'.repeat(64)}`, imagePull: { policy: ImagePullPolicy.ALWAYS } }))
       .toEqual({ 'cdk8s-patterns/synthesized-as': 'shop/api' });
   });
 
   test.each([
     [{}, ['CKV_K8S_15', 'CKV_K8S_43']],
-    [{ pull: { policy: ImagePullPolicy.ALWAYS } }, ['CKV_K8S_43']],
-    [{ pull: { policy: ImagePullPolicy.NEVER } }, ['CKV_K8S_15', 'CKV_K8S_43']],
+    [{ imagePull: { policy: ImagePullPolicy.ALWAYS } }, ['CKV_K8S_43']],
+    [{ imagePull: { policy: ImagePullPolicy.NEVER } }, ['CKV_K8S_15', 'CKV_K8S_43']],
     [{ security: { user: 999 } }, ['CKV_K8S_40', 'CKV_K8S_15', 'CKV_K8S_43']],
   ])('%j is exempted from %j', (props, ids) => {
     const skips = Object.entries<string>(annotationsOf(props)).filter(([key]) => key.startsWith('checkov.io/')).map(([, value]) => value.split('=')[0]);

@@ -1,25 +1,22 @@
 import { Chart, Duration } from 'cdk8s';
 import { Connection, Health, PatternDefaults, Probe, StatelessWebApp } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectsOf, printed, warningsOf } from '../given';
+import { aChart, aDatabase, aLenientChart, aWebApp, objectsOf } from '../given';
 
 /** A value without type checks, as in JavaScript. */
 const untyped = (value: unknown): any => value;
 
 describe('unknown props', () => {
   test.each<[string, (chart: Chart) => unknown, string]>([
-    ['a misspelt prop', (chart) => aWebApp(chart, untyped({ replica: 3 })), '[shop/api] unknown prop \'replica\' is ignored: did you mean \'replicas\'?'],
-    ['a prop in upper case', (chart) => aWebApp(chart, untyped({ Replicas: 3 })), '[shop/api] unknown prop \'Replicas\' is ignored: did you mean \'replicas\'?'],
-    ['a prop outside its group', (chart) => aDatabase(chart, untyped({ volumeAttributes: 1 })), '[shop/orders] unknown prop \'volumeAttributes\' is ignored: did you mean \'storage.volumeAttributes\'?'],
-    ['a misspelt prop in a group', (chart) => aWebApp(chart, untyped({ lifecycle: { shutdwonTimeout: Duration.seconds(5) } })), '[shop/api] lifecycle: unknown prop \'shutdwonTimeout\' is ignored: did you mean \'shutdownTimeout\'?'],
-    ['a misspelt prop in a list', (chart) => aDatabase(chart, untyped({ databases: [{ name: 'a' }, { name: 'b', ovner: 'c' }] })), '[shop/orders] databases[1]: unknown prop \'ovner\' is ignored: did you mean \'owner\'?'],
-    ['a misspelt prop of a factory', (chart) => aWebApp(chart, { health: Health.of({ readiness: Probe.http('/', untyped({ timeOut: 1 })) }) }), '[shop/api] readiness probe: unknown prop \'timeOut\' is ignored: did you mean \'timeout\'?'],
+    ['a misspelt prop', (chart) => aWebApp(chart, untyped({ replica: 3 })), '[shop/api] unknown prop \'replica\': did you mean \'replicas\'?'],
+    ['a prop in upper case', (chart) => aWebApp(chart, untyped({ Replicas: 3 })), '[shop/api] unknown prop \'Replicas\': did you mean \'replicas\'?'],
+    ['a prop outside its group', (chart) => aDatabase(chart, untyped({ volumeAttributes: 1 })), '[shop/orders] unknown prop \'volumeAttributes\': did you mean \'storage.volumeAttributes\'?'],
+    ['a misspelt prop in a group', (chart) => aWebApp(chart, untyped({ lifecycle: { shutdwonTimeout: Duration.seconds(5) } })), '[shop/api] lifecycle: unknown prop \'shutdwonTimeout\': did you mean \'shutdownTimeout\'?'],
+    ['a misspelt prop in a list', (chart) => aDatabase(chart, untyped({ databases: [{ name: 'a' }, { name: 'b', ovner: 'c' }] })), '[shop/orders] databases[1]: unknown prop \'ovner\': did you mean \'owner\'?'],
+    ['a misspelt prop of a factory', (chart) => aWebApp(chart, { health: Health.of({ readiness: Probe.http('/', untyped({ timeOut: 1 })) }) }), '[shop/api] readiness probe: unknown prop \'timeOut\': did you mean \'timeout\'?'],
     ['a prop without a similar name', (chart) => aWebApp(chart, untyped({ scheduling: { pool: 'a' } })),
-      '[shop/api] scheduling: unknown prop \'pool\' is ignored: leave it out, or use one of priorityClass, nodeSelector, tolerations, zones, hostSpread, runtimeClass, architecture, zoneSpread, nodeAffinity, podAffinity, podAntiAffinity, schedulerName'],
-  ])('warns of %s', (_, build, message) => {
-    const chart = aChart();
-    build(chart);
-
-    expect(warningsOf(() => objectsOf(chart))).toEqual([printed(message, 'unknown-prop')]);
+      '[shop/api] scheduling: unknown prop \'pool\': leave it out, or use one of priorityClass, nodeSelector, tolerations, zones, hostSpread, runtimeClass, architecture, zoneSpread, nodeAffinity, podAffinity, podAntiAffinity, schedulerName'],
+  ])('rejects %s, also without strict', (_, build, message) => {
+    expect(() => build(aLenientChart())).toThrow(new Error(message));
   });
 
   test('rejects a misspelt default', () => {

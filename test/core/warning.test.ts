@@ -1,9 +1,9 @@
 import { App } from 'cdk8s';
 import { WARNING, warn } from '../../lib/core';
-import { aChart, objectsOf, printed } from '../given';
+import { aLenientChart, objectsOf, printed } from '../given';
 
 describe('warnings', () => {
-  const chart = aChart();
+  const chart = aLenientChart();
   warn(chart, 'custom-engine', 'the milk is sour');
 
   test('are printed once when the app is synthesized, with the path of the construct', () => {

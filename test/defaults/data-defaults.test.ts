@@ -1,11 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection, Edition,
+  Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection,
   FolderBackup, Metrics, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
   StorageClass, ValkeyPurpose, ZoneSpread,
 } from '../../lib';
 import {
-  aBroker, aChart, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, mysql, objectsOf, postgresql, rabbitmq, valkey,
+  aBroker, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, mysql, objectsOf, postgresql, rabbitmq, valkey,
   warningsOf,
 } from '../given';
 
@@ -30,8 +30,8 @@ const aFolder = (chart: Chart) => new PersistentFolder(chart, 'uploads', { size 
 
 function inProduction(defaults: PatternDefaultsProps, build: Build, props?: object): any[] {
   const app = new PatternApp();
-  PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.PRODUCTION, ...defaults });
-  build(aChart('shop', app), props);
+  PatternDefaults.of(app).set({ stage: Stage.PRODUCTION, ...defaults });
+  build(new Chart(app, 'shop', { namespace: 'shop' }), props);
   return objectsOf(app);
 }
 
@@ -77,8 +77,8 @@ describe('backup and metrics of PatternDefaults', () => {
 
   test.each<[string, Build]>([
     ['a custom engine', aBroker], ['a StatefulApp', aStatefulApp], ['a folder', aFolder],
-  ])('report %s that they can\'t back up, also without an edition', (_, build) => {
-    expect(idsOf({ ...PROTECTED, edition: undefined }, build)).toEqual(['missing-backup']);
+  ])('report %s that they can\'t back up, also without a stage', (_, build) => {
+    expect(idsOf({ ...PROTECTED, stage: undefined }, build)).toEqual(['missing-backup']);
   });
 
   test.each([
@@ -90,7 +90,7 @@ describe('backup and metrics of PatternDefaults', () => {
   });
 });
 
-describe('with the edition, an omission', () => {
+describe('an omission', () => {
   const cluster = ClusterProfile.gkeAutopilot();
   const everything: Build = (chart) => [aDatabase(chart, { engine: mysql() }), aStatefulApp(chart), aFolder(chart)];
 
@@ -112,7 +112,6 @@ describe('with the edition, an omission', () => {
 
   test.each<[string, PatternDefaultsProps, Build]>([
     ['in staging', { stage: Stage.STAGING, cluster }, everything],
-    ['without the edition', { edition: undefined, cluster }, everything],
     ['of a cache', { cluster }, aCache],
     ['that is decided', { ...PROTECTED, cluster, scheduling: { zoneSpread: ZoneSpread.PREFERRED } }, aDatabase],
     ['that another stage acknowledges too', { stage: Stage.DEVELOPMENT }, (chart) =>
@@ -124,7 +123,7 @@ describe('with the edition, an omission', () => {
   });
 });
 
-describe('with the edition, a store with a host name', () => {
+describe('a store with a host name', () => {
   const WIDE = ['egress-to-all-public-addresses'];
 
   test('needs no acknowledgement, and neither does its token service', () => {

@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { matchers } from '../../lib/cli/jest';
 import {
-  aDatabase, aKeyValueStore, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker, warningsOf,
+  aDatabase, aKeyValueStore, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker, warningsOf, withTestData,
 } from '../given';
 import { inFolder } from '../output';
 import { runs } from '../sweep';
@@ -14,7 +14,7 @@ const payments = Connection.http({ host: 'api.stripe.com' });
 const secret = AppSecret.external('login', { store: 'vault', keys: { password: { key: 'login' } } });
 const exposed = ({ namespace }: Chart) => Expose.ingress(
   { host: `${namespace}.example.com`, controller: IngressController.traefik(), tls: Tls.certManager('acme') });
-const stage = (app: App, id: string) => new Chart(app, id, { namespace: id });
+const stage = (app: App, id: string) => new Chart(withTestData(app), id, { namespace: id });
 
 /** Each uses something that the library keeps for a whole App. */
 const PARTS: ((chart: Chart) => unknown)[] = [
@@ -30,7 +30,7 @@ const PARTS: ((chart: Chart) => unknown)[] = [
 /** Returns the objects and the warnings of each chart, beside a chart for what is cluster-wide. */
 function synthesise(charts: [id: string, parts: number[]][]) {
   const [app, storageClass] = [new App(), StorageClass.awsEbs()];
-  PatternDefaults.of(app).set({ storageClass });
+  PatternDefaults.of(app).set({ storageClass, strict: false });
   storageClass.createIn(new Chart(app, 'cluster'));
   const created = charts.map(([id, parts]) => {
     const chart = stage(app, id);
@@ -53,26 +53,22 @@ describe('a chart', () => {
     }), { seed: 1, numRuns: runs(30) });
   });
 
-  test.each([
-    [['a', 'b'], 0],
-    // this sufficed in 0.2.0
-    [['a'], 1],
-  ])('passes strict if %j acknowledge a host that both charts use, with %d warnings', (acknowledged, count) => {
+  test('must itself acknowledge a host that another chart uses too', () => {
     const app = new App();
-    PatternDefaults.of(app).set({ strict: true });
-    for (const chart of [stage(app, 'a'), stage(app, 'b')]) {
-      aWorker(chart).connectTo(payments);
-      if (acknowledged.includes(chart.node.id)) {
-        PatternDefaults.of(chart).acknowledge('egress-to-all-public-addresses', 'it has no fixed addresses');
-      }
-    }
+    const charts = [stage(app, 'a'), stage(app, 'b')];
+    const acknowledge = (chart: Chart) =>
+      PatternDefaults.of(chart).acknowledge('egress-to-all-public-addresses', 'it has no fixed addresses');
+    charts.forEach((chart) => aWorker(chart).connectTo(payments));
 
-    expect(warningsOf(() => app.synthYaml())).toHaveLength(count);
+    acknowledge(charts[0]);
+    expect(() => app.synthYaml()).toThrow('[b/mailer] connectTo(\'api.stripe.com\')');
+    acknowledge(charts[1]);
+    expect(() => app.synthYaml()).not.toThrow();
   });
 
   test('is warned if it happens to have the StorageClass of another stage', () => {
     const [app, storageClass] = [new App(), StorageClass.awsEbs()];
-    PatternDefaults.of(app).set({ storageClass });
+    PatternDefaults.of(app).set({ storageClass, strict: false });
     ['preview', 'production'].forEach((id) => aStatefulApp(stage(app, id)));
 
     expect(warningsOf(() => app.synthYaml())).toEqual([expect.stringMatching(/^warning: \[preview\].*createIn/)]);

@@ -1,5 +1,5 @@
 import { App, Chart, Size } from 'cdk8s';
-import { Durability, HostSpread, PatternDefaults, PatternDefaultsProps, Rollout, Stage, Volume } from '../../lib';
+import { Durability, HostSpread, Metrics, PatternDefaults, PatternDefaultsProps, Rollout, Stage, Volume } from '../../lib';
 import { MemoEngine } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, printed } from '../given';
 import { chartWith } from './pods';
@@ -8,13 +8,15 @@ let warn: jest.SpyInstance;
 beforeEach(() => warn = jest.spyOn(console, 'warn').mockImplementation());
 afterEach(() => jest.restoreAllMocks());
 
+const metrics = Metrics.prometheus();
+
 /** A chart with several constructs and these defaults. */
 function shopOf(props: PatternDefaultsProps): Chart {
-  const chart = chartWith(props);
+  const chart = chartWith({ metrics, ...props });
   aWebApp(chart);
   aWorker(chart);
   aDatabase(chart);
-  aStatefulApp(chart);
+  aStatefulApp(chart, { metrics: Metrics.prometheus({ port: 'http' }) });
   return chart;
 }
 
@@ -39,16 +41,14 @@ describe('PatternDefaults.stage', () => {
   });
 
   test('staging is the default', () => {
-    const plain = aChart();
-    [aWebApp, aWorker, aDatabase, aStatefulApp].forEach((make) => make(plain));
-    expect(objectsOf(shopOf({ stage: Stage.STAGING }))).toEqual(objectsOf(plain));
+    expect(objectsOf(shopOf({ stage: Stage.STAGING }))).toEqual(objectsOf(shopOf({})));
   });
 
   test('props have precedence, also in development', () => {
     const chart = chartWith({ stage: Stage.DEVELOPMENT });
     aWebApp(chart, { replicas: 3 });
     aWorker(chart, { replicas: 1, maxUnavailable: 1 });
-    aDatabase(chart, { members: 3, hostSpread: HostSpread.REQUIRED });
+    aDatabase(chart, { members: 3, scheduling: { hostSpread: HostSpread.REQUIRED } });
     expect(counts(chart)).toEqual({ 'api': 3, 'mailer': 1, 'orders': 3, 'orders-controller': 1 });
     expect(budgets(chart)).toEqual(['api', 'mailer', 'orders']);
     expect(Object.keys(objectOf(chart, 'StatefulSet', 'orders').spec.template.spec.affinity.podAntiAffinity)).toEqual(['requiredDuringSchedulingIgnoredDuringExecution']);
@@ -56,7 +56,7 @@ describe('PatternDefaults.stage', () => {
 
   test('members can share a node in development by default', () => {
     const spread = (props: PatternDefaultsProps) => {
-      const chart = chartWith(props);
+      const chart = chartWith({ metrics, ...props });
       aDatabase(chart, { members: 3 });
       return Object.keys(objectOf(chart, 'StatefulSet', 'orders').spec.template.spec.affinity.podAntiAffinity);
     };
@@ -101,7 +101,7 @@ describe('PatternDefaults.stage', () => {
   test('a single pod causes a warning in production, and none in development', () => {
     const warnings = (stage: Stage, props = {}) => {
       warn.mockClear();
-      const chart = chartWith({ stage });
+      const chart = chartWith({ stage, metrics, strict: false });
       aWebApp(chart, props);
       aDatabase(chart, { storage: { size: Size.gibibytes(1) } });
       App.of(chart).synthYaml();

@@ -3,7 +3,7 @@ import { join } from 'path';
 import { App, JsonPatch, Testing } from 'cdk8s';
 import { PatternApp, PatternDefaults, Stage } from '../../lib';
 import { WARNING_IDS } from '../../lib/core';
-import { aChart, aDatabase, aWebApp, aWorker, objectsOf, printed, warningsOf } from '../given';
+import { aChart, aLenientChart, aDatabase, aWebApp, aWorker, objectsOf, printed, warningsOf } from '../given';
 
 const REASON = 'intended';
 
@@ -22,7 +22,7 @@ function errorsOf(synth: () => unknown): string[] {
     synth();
     return [];
   } catch (error) {
-    return [...String(error).matchAll(/\[(\S*)\] strict: .*acknowledge\('(.*)', reason/g)].map(([, path, id]) => `${path} ${id}`);
+    return [...String(error).matchAll(/\[(\S*)\] .*acknowledge\('(.*)', reason/g)].map(([, path, id]) => `${path} ${id}`);
   }
 }
 
@@ -34,7 +34,6 @@ describe.each([['App', App], ['PatternApp', PatternApp]])('strict in a %s', (_, 
     ['synth', (app) => app.synth()], ['synthYaml', (app) => app.synthYaml()], ['toJson', (app) => app.charts[0].toJson()],
   ])('fails %s with all warnings, each time', (__, synth) => {
     const app = anApp();
-    PatternDefaults.of(app).set({ strict: true });
     withWarnings(app);
 
     expect(errorsOf(() => synth(app))).toEqual(expect.arrayContaining(ALL));
@@ -45,6 +44,7 @@ describe.each([['App', App], ['PatternApp', PatternApp]])('strict in a %s', (_, 
     const app = anApp();
     const { shop, worker } = withWarnings(app);
     aDatabase(shop, { members: 1 });
+    PatternDefaults.of(app).set({ strict: false });
     PatternDefaults.of(shop).set({ strict: true });
     PatternDefaults.of(worker).set({ strict: false });
 
@@ -54,7 +54,7 @@ describe.each([['App', App], ['PatternApp', PatternApp]])('strict in a %s', (_, 
 
   test('changes nothing in the manifests', () => {
     const [plain, strict] = [anApp(), anApp()];
-    PatternDefaults.of(strict).set({ strict: true });
+    PatternDefaults.of(plain).set({ strict: false });
     [plain, strict].map((app) => aChart('shop', app)).forEach((chart) => aWebApp(chart).connectTo(aDatabase(chart)));
 
     expect(strict.synthYaml()).toBe(plain.synthYaml());
@@ -62,7 +62,6 @@ describe.each([['App', App], ['PatternApp', PatternApp]])('strict in a %s', (_, 
 
   test('fails for a patch that is added after the first synthesis', () => {
     const app = anApp();
-    PatternDefaults.of(app).set({ strict: true });
     const { deployment } = aWebApp(aChart('shop', app));
     app.synth();
     deployment.addJsonPatch(JsonPatch.add('/spec/revisionHistoryLimit', deployment.toJson().spec.revisionHistoryLimit));
@@ -84,7 +83,7 @@ describe('an acknowledgement', () => {
   });
 
   test('leaves the same warning of another construct', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     PatternDefaults.of(aWorker(chart, { replicas: 0 }, 'a')).acknowledge('zero-replicas', REASON);
     aWorker(chart, { replicas: 0 }, 'b');
 
@@ -94,14 +93,14 @@ describe('an acknowledgement', () => {
   });
 
   test('that matches nothing is a warning, and an error with strict', () => {
-    const worker = aWorker(aChart());
+    const worker = aWorker(aLenientChart());
     PatternDefaults.of(worker).acknowledge('zero-replicas', REASON);
     const message = 'acknowledge: no construct in this scope has the warning \'zero-replicas\': '
       + 'remove the call, or move it to the construct that the warning names';
 
     expect(warningsOf(() => objectsOf(worker))).toEqual([`warning: [shop/mailer] ${message}`]);
-    PatternDefaults.of(App.of(worker)).set({ strict: true });
-    expect(() => objectsOf(worker)).toThrow(`[shop/mailer] strict: ${message}`);
+    PatternDefaults.of(worker).set({ strict: true });
+    expect(() => objectsOf(worker)).toThrow(`[shop/mailer] ${message}`);
   });
 
   test.each(Object.values(Stage))('for production can stand in the shared code of %s', (stage) => {
@@ -114,7 +113,7 @@ describe('an acknowledgement', () => {
 
   test.each<[any, any, string]>([
     ['zero-replica', REASON, 'id must be the id of a warning, got \'zero-replica\': did you mean \'zero-replicas\'?'],
-    ['*', REASON, 'id must be the id of a warning, got \'*\': copy it from the end of the warning'],
+    ['*', REASON, 'id must be the id of a warning, got \'*\': remove the call, or copy the id from the end of a warning'],
     ['single-member', ' ', 'reason must be a string that isn\'t empty, got \' \': say why it is acceptable'],
     ['single-member', undefined, 'reason must be a string that isn\'t empty, got undefined: say why it is acceptable'],
     ['single-pod', REASON, '\'single-pod\' is already acknowledged for this scope: remove one call'],

@@ -18,12 +18,10 @@ function chartWith(toolsImage?: string) {
 describe('the Python image', () => {
   const containers = containersIn(render(chartWith()));
 
-  test('is current, except in the gates of migrations, which would run again', () => {
+  test('is current', () => {
     const older = containers.filter(({ image }) => image.includes('/python:') && image !== EnginePrograms.python().image);
 
-    expect(older.map(({ name, image }) => [name, image]))
-      .toEqual(['await-rollout', 'await-servers', 'record-migration']
-        .map((name) => [name, 'docker.io/library/python:3.13.9-alpine3.22']));
+    expect(older).toEqual([]);
   });
 
   test('is replaced in all pods by PatternDefaults.toolsImage, and no other image is', () => {

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Ordering, PersistentFolder, RandomSecret, Resources, StaticSite, StorageClass, Volume } from '../../lib';
+import { Ordering, PatternDefaults, PersistentFolder, RandomSecret, Resources, StaticSite, StorageClass, Volume } from '../../lib';
 import { everything } from '../everything';
 import { aChart, aDatabase, aMigration, aStatefulApp, aWebApp, objectOf, objectsOf } from '../given';
 import { containersOf, podsOf, chartWith } from './pods';
@@ -25,9 +25,9 @@ describe('PatternDefaults.resources', () => {
     expect(Object.fromEntries(['111m', '222m', '333m', '444m', '555m'].map((cpu) => [cpu, names(cpu)]))).toEqual({
       '111m': ['api', 'import', 'mailer', 'migrate', 'queue', 'report', 'verify'],
       '222m': ['site'],
-      '333m': ['agent', 'prepare', 'shipper'],
+      '333m': ['agent', 'prepare', 'proxy-orders-primary', 'shipper'],
       '444m': ['postgresql'],
-      '555m': ['backup', 'controller', 'credentials', 'drill', 'record-migration'],
+      '555m': ['await-servers', 'backup', 'controller', 'credentials', 'drill', 'record-migration'],
     });
   });
 
@@ -134,7 +134,9 @@ describe('PatternDefaults.ordering', () => {
   };
 
   test('applies to migrations without their own ordering', () => {
-    expect(kinds(chartWith({ ordering: Ordering.argoCd() }))).toBe('2');
+    const chart = chartWith({ ordering: Ordering.argoCd() });
+    PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'Argo CD has a timeout');
+    expect(kinds(chart)).toBe('2');
     expect(kinds(chartWith({ ordering: Ordering.argoCd() }), { ordering: Ordering.gate() })).toBeUndefined();
   });
 });

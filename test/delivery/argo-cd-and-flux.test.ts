@@ -3,13 +3,16 @@ import { join } from 'path';
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { Events } from '../../apps/events/events';
 import {
-  AppConfig, AppSecret, BootstrapJob, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Metrics, Ordering, PatternDefaults,
-  PersistentFolder, ProgramProps, RandomSecret, Variable, Volume,
+  AppConfig, AppSecret, BootstrapJob, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Metrics,
+  OneOffJob, Ordering, PatternDefaults, PersistentFolder, ProgramProps, RandomSecret, Variable, Volume,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { everything } from '../everything';
 import { aRoute } from '../app/exposure/given';
-import { aBroker, aChart, aDatabase, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql, objectsOf, rabbitmq } from '../given';
+import {
+  aBroker, aLenientChart, aDatabase, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql,
+  objectsOf, rabbitmq, aChart, withTestData,
+} from '../given';
 import { allPatterns, warningsOf } from '../defaults/profiles/given';
 import { MANUAL } from '../markdown';
 import { idOf, obstacles, wavesOf } from './health-rules';
@@ -45,7 +48,7 @@ beforeEach(() => jest.spyOn(console, 'warn').mockImplementation());
 afterEach(() => jest.restoreAllMocks());
 
 describe('the first sync of Argo CD', () => {
-  const migrated = (workload: (chart: Chart) => IWorkload, chart = aChart()) => {
+  const migrated = (workload: (chart: Chart) => IWorkload, chart = aLenientChart()) => {
     aMigration(chart, { before: [workload(chart)], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart, { engine: mysql() }));
     return chart;
   };
@@ -55,9 +58,11 @@ describe('the first sync of Argo CD', () => {
   });
 
   test('reaches the last wave for all constructs with all options', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     PatternDefaults.of(chart).set({ ordering: Ordering.argoCd() });
-    const [waves, existing] = [wavesOf(objectsOf(everything(chart))), [{ kind: 'Secret', metadata: { name: 'mail' } }]];
+    // this Job calls the app, so it can't be in the first wave
+    (everything(chart).node.findChild('import') as OneOffJob).job.metadata.addAnnotation('argocd.argoproj.io/sync-wave', '2');
+    const [waves, existing] = [wavesOf(objectsOf(chart)), [{ kind: 'Secret', metadata: { name: 'mail' } }]];
     const status = { lastSuccessfulTime: '2026-01-01T00:00:00Z', lastScheduleTime: '2026-01-08T00:00:00Z' };
     const afterFailedRuns = waves.map((wave) => wave.map((object) => ({ ...object, status })));
     expect(obstacles('argoCd', afterFailedRuns.slice(0, -1), existing)).toEqual([]);
@@ -78,20 +83,20 @@ describe('the first sync of Argo CD', () => {
     expect([obstacles('argoCd', waves.slice(0, -1)), obstacles('argoCd', waves)]).toEqual([[], [remaining]]);
   });
 
-  test.each([[true, false, 1], [true, true, 0], [false, false, 0]])(
-    'has for a Job that calls the app (%s) and is ordered (%s) %d warnings', (calls, isOrdered, count) => {
-      const chart = aChart();
+  test.each([[true, false, true], [true, true, false], [false, false, false]])(
+    'with a Job that calls the app (%s) and is ordered (%s) is rejected: %s', (calls, isOrdered, isRejected) => {
+      const chart = aLenientChart();
       const [api, other, job] = [aWebApp(chart), aWebApp(chart, {}, 'other'), aOneOffJob(chart)];
       PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'syncs have a timeout');
       job.connectTo(calls ? api : other);
       aMigration(chart, { before: isOrdered ? [api, job] : [api], ordering: Ordering.argoCd() }).connectTo(other);
-      objectsOf(chart);
-      expect(jest.mocked(console.warn).mock.calls).toEqual(Array(count).fill([expect.stringContaining('argo-order-deadlock')]));
+      const synth = expect(() => objectsOf(chart));
+      (isRejected ? synth : synth.not).toThrow('which Argo CD creates only after this Job has succeeded');
     });
 
   test.each([[false, false], [true, false], [true, true], [false, true]])(
     'has in the last wave all that a BootstrapJob waits for (ordered: %s, later migration: %s)', (isOrdered, hasAfter) => {
-      const [chart, ordering] = [aChart(), Ordering.argoCd()];
+      const [chart, ordering] = [aLenientChart(), Ordering.argoCd()];
       const [api, orders] = [aWebApp(chart), aDatabase(chart)];
       const seed = new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2', ...aFolder(chart) });
       aMigration(chart, { before: isOrdered ? [api, seed] : [api], ordering }).connectTo(orders);
@@ -101,11 +106,8 @@ describe('the first sync of Argo CD', () => {
         ['CronJob/seed', expect.stringMatching(/^Job\/seed-launch-/), 'PersistentVolumeClaim/files']));
     });
 
-  test('has a warning that it can hold back a correction, which is no error with strict', () => {
-    const chart = aChart();
-    PatternDefaults.of(chart).set({ strict: true });
-    App.of(migrated((one) => aWebApp(one), chart)).synthYaml();
-    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('argo-sync-waits'));
+  test('must be acknowledged, because it can hold back a correction', () => {
+    expect(() => objectsOf(migrated((one) => aWebApp(one), aChart()))).toThrow('argo-sync-waits');
   });
 
   test('would stop if only workloads had waves', () => {
@@ -118,15 +120,14 @@ describe('the first sync of Argo CD', () => {
 describe('the first installation by Flux, with charts for the database, the migration and the apps', () => {
   const install = (workload: (chart: Chart) => IWorkload, props: (apps: Chart) => Partial<ProgramProps> = () => ({})) => {
     const app = new App();
-    const [database, migration, apps] = ['database', 'migration', 'apps'].map((id) => aChart(id, app));
+    PatternDefaults.of(app).set({ separatePrograms: false });
+    const [database, migration, apps] = ['database', 'migration', 'apps'].map((id) => aLenientChart(id, app));
     aMigration(migration, { before: [workload(apps)], ...props(apps), ordering: Ordering.flux() }).connectTo(aDatabase(database));
     return obstacles('flux', [database, migration, apps].map((chart) => chart.toJson()));
   };
-  const NEVER_ENDS = expect.stringContaining('the first installation never ends');
 
   test.each(WORKLOADS)('makes each Kustomization ready for %s', (_, workload) => {
     expect(install(workload)).toEqual([]);
-    expect(console.warn).not.toHaveBeenCalledWith(NEVER_ENDS);
   });
 
   test.each<[string, (apps: Chart) => Partial<ProgramProps>]>([
@@ -138,9 +139,9 @@ describe('the first installation by Flux, with charts for the database, the migr
       return props;
     }],
     ['PersistentVolumeClaim/files', aFolder],
-  ])('has a warning if the migration would wait for %s of the apps', (name, props) => {
-    expect(install((chart) => aWebApp(chart), props)).toEqual([`Job/migrate: ${name} is missing`]);
-    expect(console.warn).toHaveBeenCalledWith(NEVER_ENDS);
+  ])('is rejected if the migration would wait for %s of the apps', (name, props) => {
+    expect(() => install((chart) => aWebApp(chart), props))
+      .toThrow(new RegExp(`${name.replace('/', ' .')}.*the first installation never ends`));
   });
 });
 
@@ -149,10 +150,10 @@ test.each<[string, boolean, (chart: Chart) => object]>([
   ['only a nightly job waits', false, (chart) => ({ before: [aScheduledJob(chart)] })],
   ['only a worker without pods waits', false, (chart) => ({ before: [aWorker(chart, { replicas: 0 })] })],
   ['only a worker that scales by its queue waits', false, (chart) => ({ before: [WORKLOADS[3][1](chart)] })],
-  ['only an app of another chart waits', false, (chart) => ({ before: [aWebApp(aChart('apps', App.of(chart)))] })],
+  ['only an app of another chart waits', false, (chart) => ({ before: [aWebApp(aLenientChart('apps', App.of(chart)))] })],
   ['nothing waits', false, (chart) => ({ after: [aWebApp(chart)] })],
 ])('Argo CD ignores the health of a migration for which %s: %s', (_, isIgnored, order) => {
-  const chart = aChart();
+  const chart = aLenientChart();
   const { annotations } = aMigration(chart, order(chart)).job.toJson().metadata;
 
   expect('argocd.argoproj.io/ignore-healthcheck' in annotations).toBe(isIgnored);
@@ -162,7 +163,7 @@ describe('a Job with keepFor', () => {
   test.each([['argoCd', 2], ['flux', 2], ['gate', 0]] as const)('has with the ordering %s %d warnings that it runs again', (ordering, count) => {
     const [app, keepFor] = [new App(), Duration.hours(1)];
     PatternDefaults.of(app).set({ ordering: Ordering[ordering]() });
-    const [jobs, apps] = [aChart('jobs', app), aChart('apps', app)];
+    const [jobs, apps] = [aLenientChart('jobs', app), aLenientChart('apps', app)];
     aMigration(jobs, { keepFor, before: [aWebApp(apps)] }).connectTo(Connection.http({ host: '203.0.113.7' }));
     [aOneOffJob, aScheduledJob].forEach((create) => create(jobs, { keepFor }));
     aOneOffJob(jobs, {}, 'kept');
@@ -172,7 +173,7 @@ describe('a Job with keepFor', () => {
 
 describe('an object that is kept from pruning', () => {
   test('is kept by all tools, and leaves its Application in sync', () => {
-    const chart = everything(aChart());
+    const chart = everything(aLenientChart());
     aStatefulApp(chart, { restoreFrom: { backup: 'queue-20261124-060000' } }, 'copy');
     const kept = objectsOf(chart).filter(({ metadata }) => /Prune=false/.test(JSON.stringify(metadata)));
     expect(kept.map(idOf)).toEqual(expect.arrayContaining(['PersistentVolumeClaim/uploads', 'PersistentVolumeClaim/data-copy-0']));
@@ -187,15 +188,15 @@ describe('the substitution of Flux', () => {
   const changed = (chart: Chart) => objectsOf(chart).filter((object) => isSubstituted(object) && /\$[${]/.test(JSON.stringify(object))).map(idOf);
 
   test('changes nothing that the library writes', () => {
-    expect(changed(allPatterns(aChart()))).toEqual([]);
+    expect(changed(allPatterns(aLenientChart()))).toEqual([]);
   });
 
   test('changes nothing in the example with scripts', () => {
-    expect(changed(new Events(new App(), 'events'))).toEqual([]);
+    expect(changed(new Events(withTestData(new App()), 'events'))).toEqual([]);
   });
 
   test.each<Partial<ProgramProps>>([{ env: { PRICE: 'a$$b' } }, { args: ['a$$b'] }, { args: ['$$(HOME)'] }])('keeps the dollars of %j', (props) => {
-    const chart = aChart();
+    const chart = aLenientChart();
     [aWebApp, aWorker, aStatefulApp, aScheduledJob].forEach((create) => create(chart, props));
     aOneOffJob(chart, { ...props, rerunOnUpgrade: true });
     expect(changed(chart)).toEqual([]);
@@ -211,7 +212,7 @@ describe('the substitution of Flux', () => {
     ['an escaped variable', (chart) => aWorker(chart, sql('$${A}')), []],
     ['dollars beside a variable', (chart) => aWorker(chart, { args: ['a$$b', '${REGION}'] }), ['to disabled']],
   ])('has a warning only where Flux is known to apply dollars that it halves: %s', (_, build, solutions) => {
-    const [flux, unknown] = [aChart(), aChart()];
+    const [flux, unknown] = [aLenientChart(), aLenientChart()];
     PatternDefaults.of(flux).set({ ordering: Ordering.flux() });
     [flux, unknown].forEach((chart) => build(chart) && objectsOf(chart));
     expect(jest.mocked(console.warn).mock.calls).toEqual(solutions.map((text) => [expect.stringContaining(text)]));
@@ -219,14 +220,14 @@ describe('the substitution of Flux', () => {
 
   test('is known from the ordering of a migration', () => {
     const [app, ordering] = [new App(), Ordering.flux()];
-    aMigration(aChart('jobs', app), { args: ['a$$b'], before: [aWebApp(aChart('apps', app))], ordering })
+    aMigration(aLenientChart('jobs', app), { args: ['a$$b', '${REGION}'], before: [aWebApp(aLenientChart('apps', app))], ordering })
       .connectTo(Connection.http({ host: '203.0.113.7' }));
     objectsOf(app);
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('flux-halves-dollars'));
   });
 
   test('remains on for variables, for Jobs, which are immutable, and on request', () => {
-    const [chart, args] = [aChart(), ['a$$b']];
+    const [chart, args] = [aLenientChart(), ['a$$b']];
     aWebApp(chart, { args: [...args, '${REGION}'] });
     aOneOffJob(chart, { args });
     aWorker(chart, { args, metadata: { annotations: { 'kustomize.toolkit.fluxcd.io/substitute': 'enabled' } } });
@@ -256,7 +257,7 @@ test('the command of diff that protects a Namespace from pruning has a field man
 });
 
 test('a dashboard has nothing that Flux would substitute', () => {
-  const dashboards = objectsOf(aDatabase(aChart(), { metrics: Metrics.prometheus({ dashboard: true }) }))
+  const dashboards = objectsOf(aDatabase(aLenientChart(), { metrics: Metrics.prometheus({ dashboard: true }) }))
     .filter(({ metadata }) => metadata.labels?.grafana_dashboard);
 
   expect(dashboards).toHaveLength(1);

@@ -6,7 +6,7 @@ import type { Chart } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { AppConfig, FileSource, Metrics, Ordering, PatternApp } from '../../lib';
 import { escapeForHelm } from '../../lib/core/manifest/helm-template';
-import { aBroker, aChart, aDatabase, aMigration, aWebApp, mysql, objectsOf, rabbitmq } from '../given';
+import { aBroker, aChart, aLenientChart, aDatabase, aMigration, aWebApp, mysql, objectsOf, rabbitmq } from '../given';
 import { idOf, needsOf } from './health-rules';
 
 const withHelm = process.env.HELM_PROGRAM === undefined ? describe.skip : describe;
@@ -74,7 +74,7 @@ describe('the output for Helm', () => {
 
   test.each([['before', 1], ['after', 0]])('of a migration %s the rollout has %i warnings of files from the previous release', (place, count) => {
     const warn = jest.spyOn(console, 'warn').mockImplementation();
-    const chart = aChart();
+    const chart = aLenientChart();
     aMigration(chart, { [place]: [aWebApp(chart)], config: [new AppConfig(chart, 'settings', { files })], ordering }).connectTo(aDatabase(chart));
     objectsOf(chart);
     expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('content of the previous release')]));

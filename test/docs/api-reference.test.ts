@@ -62,22 +62,12 @@ describe('API reference, generated from the jsii assembly', () => {
     ['Durability', 'Databases and brokers'],
     ['EndpointSpec', 'Appendix: types for authors of engines'],
     ['BackupFacts', 'Appendix: types for authors of engines'],
-    ['Overlap', 'Appendix: deprecated types'],
-    ['DeprecatedWebAppProps', 'Appendix: deprecated types'],
   ])('has %s in the topic "%s"', (type, topic) => {
     expect(topics[topic]).toContain(type);
   });
 
-  test('ends with the appendices', () => {
-    expect(Object.keys(topics).slice(-2).filter((title) => title.startsWith('Appendix: '))).toHaveLength(2);
-  });
-
-  test('has the deprecated members of a type after all others', () => {
-    const isSorted = (type: string) => {
-      const members = entryOf(type).split(/\n(?! )/).filter((line) => /^(\| `|- )/.test(line));
-      return !members.map((member) => Number(member.includes('**Deprecated:**'))).join('').includes('10');
-    };
-    expect(PUBLIC.filter((type) => !isSorted(type))).toEqual([]);
+  test('ends with the appendix', () => {
+    expect(Object.keys(topics).at(-1)).toMatch(/^Appendix: /);
   });
 
   test('links a class to its base class', () => {
@@ -89,9 +79,8 @@ describe('API reference, generated from the jsii assembly', () => {
     expect(entryOf('StatelessWebAppProps.metrics')).toMatch(/^\| `metrics` \| \[Metrics\]\(#metrics\) \| .*Prometheus.*\. \| \w[^|]+ \|$/);
   });
 
-  test('has constants, and marks deprecated props', () => {
+  test('has constants', () => {
     expect(text).toContain('- **PostgresVersion.V17** ');
-    expect(entryOf('StatelessWebAppProps.user')).toContain('**Deprecated:** use `security.user`.');
   });
 
   test.each(Object.entries(SEARCH_TERMS))('has the terms that people search for in %s', (member, terms) => {

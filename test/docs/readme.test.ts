@@ -5,7 +5,7 @@ import * as ts from 'typescript';
 import { parse, parseAllDocuments } from 'yaml';
 import * as library from '../../lib';
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
-import { aChart, aDatabase } from '../given';
+import { aChart, aDatabase, withTestData } from '../given';
 import { MANUAL, blocksOf } from '../markdown';
 
 const ROOT = join(__dirname, '..', '..');
@@ -86,7 +86,7 @@ describe('the first app of the manual', () => {
 
 test('the README has lines of the first app, and their picture', () => {
   const [, excerpt] = /^```typescript\n(.*?)^```/ms.exec(readme)!;
-  const known = { ...library, Size: cdk8s.Size, news: new cdk8s.Chart(new cdk8s.App(), 'news', { namespace: 'news' }) };
+  const known = { ...library, Size: cdk8s.Size, news: new cdk8s.Chart(withTestData(new cdk8s.App()), 'news', { namespace: 'news' }) };
   new Function('known', `const { ${Object.keys(known).filter((name) => excerpt.includes(name))} } = known; ${excerpt}`)(known);
   const [picture, file] = [library.Picture.of(known.news).toSvg(), 'docs/guide/app-with-database.svg'];
   if (process.argv.includes('-u')) writeFileSync(join(ROOT, file), picture);

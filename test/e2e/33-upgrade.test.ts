@@ -9,9 +9,6 @@ import { switchoverCount } from './helpers/switchovers';
 import { startManifests } from './helpers/start-app';
 import { expectUpdated, update } from './helpers/update';
 
-// the apps of earlier releases have no edition
-process.env.E2E_OLD_DEFAULTS = '1';
-
 const { update: pause } = engine.pauses;
 const CONTROLLER = `${engine.cluster}-controller`;
 /** Several reconcile loops of the controller. */

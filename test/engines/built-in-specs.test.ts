@@ -6,7 +6,7 @@ import {
   RabbitmqProtocol, ServerTls,
 } from '../../lib';
 import { aStore } from '../backup/given';
-import { aChart, objectsOf, rabbitmq, valkey } from '../given';
+import { aLenientChart, objectsOf, rabbitmq, valkey } from '../given';
 import { runs, sampleOf } from '../sweep';
 import { MYSQL } from './mysql/sample';
 import { POSTGRESQL } from './postgresql/sample';
@@ -47,7 +47,7 @@ describe.each(sampleOf<[string, EngineSample, Engine]>([
   ['Valkey', { ...VALKEY, props: WITH_ACCOUNTS.props }, valkey({ tls })],
 ], 4))('%s as a custom engine', (_, sample, fullest) => {
   /** Only the controllers of custom engines have the deprecated programs, and their backup programs more rights. */
-  const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aChart(), props))
+  const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aLenientChart(), props))
     .filter(({ kind, metadata }) => !['Deployment', 'CronJob'].includes(kind) && !metadata.name.includes('-programs-'))
     .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom));
 

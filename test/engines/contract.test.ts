@@ -250,7 +250,7 @@ describe('the engines of the library', () => {
   /** Internal helpers for checks, YAML and parts of a spec. They give an engine no ability that custom engines lack. */
   const HELPERS = [
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'ParameterChecker', 'ValueFormat',
-    'checkedInterpreter', 'checkReason', 'entryPoints', 'optionalModules', 'requireInImage', 'isRequired', 'clientSupport', 'checkClientStores',
+    'checkedInterpreter', 'checkReason', 'entryPoints', 'optionalModules', 'requireInImage', 'clientSupport', 'checkClientStores',
     'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'writeYaml',
     'FIRST_COMMAND', 'fewerThan', 'missingMemberAlert', 'outageAlert', 'recently', 'runbook', 'SLOW_DATABASE', 'lockQueueAlert',
   ];

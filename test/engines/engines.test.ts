@@ -1,4 +1,4 @@
-import { App, Chart, Duration, Size } from 'cdk8s';
+import { Chart, Duration, Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { ImagePullPolicy } from '../../lib';
 import { aChart, objectsOf, withoutDigest } from '../given';
@@ -56,7 +56,7 @@ describe.each(sampleOf(ENGINES, ENGINES.length))('a cluster of $what', (sample) 
   test.each<[string, () => Construct]>([
     ['another chart', () => aChart('site')],
     ['a nested construct', () => new Construct(new Construct(aChart(), 'Backend'), 'Services')],
-    ['an app with several charts', () => new Chart(new Chart(new App(), 'everything'), 'shop', { namespace: 'shop' })],
+    ['an app with several charts', () => new Chart(aChart('everything'), 'shop', { namespace: 'shop' })],
   ])('has the same names and immutable fields in %s', (_, place) => {
     const there = objectsOf(aCluster(sample, place()));
     // the ConfigMaps of programs belong to their chart

@@ -6,7 +6,7 @@ import { Size } from 'cdk8s';
 import { MessageBroker, PostgresImage, PostgresVersion, PostgresqlEngineProps } from '../../lib';
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
 import { aStore } from '../backup/given';
-import { aChart, aDatabase, mysql, objectsOf, postgresql, rabbitmq } from '../given';
+import { aChart, aLenientChart, aDatabase, mysql, objectsOf, postgresql, rabbitmq } from '../given';
 import { anOperatorDatabase, postgresqlWith } from '../replicated/cloudnative-pg/given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
@@ -33,7 +33,7 @@ describe('a release of Percona\'s image', () => {
   ];
   const each = (column: 1 | 2 | 3) => test.each(ROWS.flatMap((row) => row[column].map((release) => [release, row[0]])));
   const findingsOf = (release: string, part: string) =>
-    findings(() => aDatabase(aChart(), ofRelease(release, { extensions: part === 'Patroni' ? [] : [{ name: part }] })));
+    findings(() => aDatabase(aLenientChart(), ofRelease(release, { extensions: part === 'Patroni' ? [] : [{ name: part }] })));
 
   each(1)('%s causes a warning, because it has no %s', (release, part) => {
     expect(findingsOf(release, part))
@@ -50,7 +50,7 @@ describe('a release of Percona\'s image', () => {
   test('is checked if only the image names it', () => {
     const image = PostgresImage.percona(PostgresVersion.of('17.4'));
 
-    expect(findings(() => aDatabase(aChart(), ofRelease('17.12', { image })))).toContainEqual(expect.stringContaining('17.4 has no Patroni'));
+    expect(findings(() => aDatabase(aLenientChart(), ofRelease('17.12', { image })))).toContainEqual(expect.stringContaining('17.4 has no Patroni'));
   });
 });
 
@@ -70,10 +70,10 @@ describe('a custom image of PostgreSQL', () => {
 
 describe('a release of CloudNativePG\'s image', () => {
   test.each([['16.9', '16.10'], ['17.5', '17.6']])('%s causes a warning without imageName, and %s is the first', (release, first) => {
-    expect(findings(() => anOperatorDatabase(aChart(), ofRelease(release))))
+    expect(findings(() => anOperatorDatabase(aLenientChart(), ofRelease(release))))
       .toEqual([expect.stringMatching(`^warning: .*postgresql:${release}-standard-trixie: use PostgreSQL ${first} or newer, or set imageName`)]);
-    expect(findings(() => anOperatorDatabase(aChart(), { ...ofRelease(release), imageName: `acme/postgres:${release}` }))).toEqual([]);
-    expect(findings(() => anOperatorDatabase(aChart(), ofRelease(first)))).toEqual([]);
+    expect(findings(() => anOperatorDatabase(aLenientChart(), { ...ofRelease(release), imageName: `acme/postgres:${release}` }))).toEqual([]);
+    expect(findings(() => anOperatorDatabase(aLenientChart(), ofRelease(first)))).toEqual([]);
   });
 });
 

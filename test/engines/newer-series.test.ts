@@ -1,10 +1,10 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BrokerEngine, DatabaseEngine, KeyValueEngine, KeyValueStore, MessageBroker, MysqlVersion, PatternDefaults,
+  BrokerEngine, DatabaseEngine, KeyValueEngine, KeyValueStore, MessageBroker, MysqlVersion,
   PostgresVersion, PostgresqlEngineProps, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
 import { aStore } from '../backup/given';
-import { aChart, aDatabase, objectsOf } from '../given';
+import { aLenientChart, aDatabase, objectsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
 
 type Create = (chart: Chart, version: string) => unknown;
@@ -31,10 +31,9 @@ const rabbitmq: Create = (chart, version) => new MessageBroker(chart, 'events',
 const valkey: Create = (chart, version) => new KeyValueStore(chart, 'jobs',
   { ...common(), engine: KeyValueEngine.valkey({ version: ValkeyVersion.of(version), purpose: ValkeyPurpose.DATA }) });
 
-/** The objects of a strict chart, without the digests of their content. */
+/** The objects of a chart, without the digests of their content. */
 function render(create: Create, version: string): string {
-  const chart = aChart();
-  PatternDefaults.of(chart).set({ strict: true });
+  const chart = aLenientChart();
   create(chart, version);
   return JSON.stringify(objectsOf(chart), undefined, 1).replace(/\bd?[0-9a-f]{9,}\b/g, '');
 }
@@ -62,15 +61,6 @@ describe('a series that is newer than the library knows', () => {
   test('can be the source of an upgrade in place', () => {
     const engine = postgresql('20.0', { upgradeFrom: PostgresVersion.of('19.1') });
 
-    expect(JSON.stringify(objectsOf(aDatabase(aChart(), { engine })))).toContain('"19:20"');
-  });
-
-  test('can stay acknowledged in a strict program when the library has come to know it', () => {
-    const acknowledged: Create = (chart, version) => {
-      PatternDefaults.of(chart).acknowledge('newer-series', 'tried in staging');
-      valkey(chart, version);
-    };
-
-    expect(() => render(acknowledged, ValkeyVersion.V9_1.version)).not.toThrow();
+    expect(JSON.stringify(objectsOf(aDatabase(aLenientChart(), { engine })))).toContain('"19:20"');
   });
 });

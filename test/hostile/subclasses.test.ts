@@ -1,10 +1,16 @@
 import { Chart } from 'cdk8s';
 import * as library from '../../lib';
-import { aChart, aDatabase, aWebApp, objectsOf, postgresql, rabbitmq, warningsOf } from '../given';
+import { aChart, aDatabase, aLenientChart, aWebApp, objectsOf, postgresql, rabbitmq, warningsOf } from '../given';
+import { readRecording } from '../released/release';
 import { DEPENDENCIES, api, constructs, propsOf } from './run-test-cases';
 import { TestCases } from './test-cases';
 
 const testCases = new TestCases(api);
+const { types: released } = readRecording('assembly') as any;
+/** The props that a struct had in the last release. */
+const releasedPropsOf = (fqn: string): string[] => [
+  ...released[fqn]?.properties?.map(({ name }: any) => name) ?? [], ...released[fqn]?.interfaces?.flatMap(releasedPropsOf) ?? [],
+];
 const aFolder = (chart: Chart) => new library.PersistentFolder(chart, 'uploads', testCases.valid(propsOf('PersistentFolder')));
 
 /** Props for which the generated values aren't valid. */
@@ -18,7 +24,7 @@ const SETUPS: { [name: string]: (chart: Chart) => object } = {
   StatefulApp: () => ({ ports: [library.Port.http('http', 8080)] }),
 };
 
-function build(name: string, Class: any, more: object = {}, chart = aChart()): any {
+function build(name: string, Class: any, more: object = {}, chart = aLenientChart()): any {
   const props = { ...testCases.valid(propsOf(name)), ...DEPENDENCIES[name], ...SETUPS[name]?.(chart), ...more };
   const construct = new Class(chart, 'api', props);
   if (name === 'Migration') {
@@ -27,10 +33,10 @@ function build(name: string, Class: any, more: object = {}, chart = aChart()): a
   return construct;
 }
 
-function synth(construct: any): { objects?: any[]; unknown: string[] } {
-  let objects: any[] | undefined;
-  const lines = warningsOf(() => (objects = objectsOf(construct)));
-  return { objects, unknown: lines.filter((line) => line.includes('unknown prop')) };
+function synth(construct: any): any[] {
+  let objects: any[] = [];
+  warningsOf(() => (objects = objectsOf(construct)));
+  return objects;
 }
 
 describe.each(constructs())('a subclass of %s', (name) => {
@@ -40,30 +46,32 @@ describe.each(constructs())('a subclass of %s', (name) => {
   test('can pass its own props to super', () => {
     const own = { team: 'shop', imageTag: '1.4.2', oncall: null, onReady: () => undefined };
 
-    expect(synth(build(name, Subclass, own))).toEqual({ ...synth(build(name, Base)), unknown: [] });
+    expect(synth(build(name, Subclass, own))).toEqual(synth(build(name, Base)));
   });
 
   const props = testCases.props(api[propsOf(name).type.fqn!]);
   const prop = (props.find((one) => one.optional && !(one.name in (DEPENDENCIES[name] ?? {}))) ?? props[0]).name;
 
-  test(`gets a warning or an error for a typo of ${prop}`, () => {
+  test(`gets an error for a typo of ${prop}`, () => {
     const typo = `${prop.slice(0, -1)}X`;
-    let report: string;
-    try {
-      report = synth(build(name, Subclass, { [prop]: undefined, [typo]: 1 })).unknown.join();
-    } catch (error) {
-      // a required prop
-      report = String(error);
-    }
 
-    expect(report).toMatch(new RegExp(`unknown prop '${typo}'( is ignored)?: did you mean '${prop}'`));
+    expect(() => build(name, Subclass, { [prop]: undefined, [typo]: 1 }))
+      .toThrow(`unknown prop '${typo}': did you mean '${prop}'`);
+  });
+
+  test('gets an error for each prop of the last release that is gone, as the class itself does', () => {
+    const gone = releasedPropsOf(propsOf(name).type.fqn!).filter((one) => !props.some((other) => other.name === one));
+
+    for (const Class of [Base, Subclass]) {
+      gone.forEach((one) => expect(() => build(name, Class, { [one]: true })).toThrow(`'${one}' no longer exists`));
+    }
   });
 });
 
 describe('a member of a construct whose type is required has a value', () => {
   function missing(construct: any, name: string): string[] {
     const declaration = Object.values(api).find((one) => one.name === name)!;
-    const own = (declaration.properties ?? []).filter((member: any) => !member.optional && !member.static && !member.docs?.deprecated)
+    const own = (declaration.properties ?? []).filter((member: any) => !member.optional && !member.static)
       .filter((member) => construct[member.name] === undefined).map((member) => `${name}.${member.name}`);
     return [...own, ...api[declaration.base!] ? missing(construct, api[declaration.base!].name) : []];
   }

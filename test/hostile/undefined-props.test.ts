@@ -10,9 +10,7 @@ function casesWith(optional: (names: string[]) => object): TestCases {
   return cases;
 }
 const OMITTED = casesWith(() => ({}));
-// a Migration then keeps the name that its Job had in 0.4.0, which test/app checks
-const UNDEFINED = casesWith((names) => Object.fromEntries(names
-  .filter((name) => !(name === 'retries' && names.includes('singleAttempt'))).map((name) => [name, undefined])));
+const UNDEFINED = casesWith((names) => Object.fromEntries(names.map((name) => [name, undefined])));
 
 function outcomeOf(build: (chart) => unknown): string {
   const chart = aChart();

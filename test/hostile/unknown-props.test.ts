@@ -5,13 +5,13 @@ import {
   ValkeyImage, VolumeAttributesClass,
 } from '../../lib';
 import { STRUCTS } from '../../lib/core/structs';
-import { aBroker, aChart, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, objectsOf, valkey, warningsOf } from '../given';
+import { aBroker, aDatabase, aKeyValueStore, aLenientChart, aStatefulApp, aWebApp, objectsOf, valkey, warningsOf } from '../given';
 import { sampleOf, testIfFull } from '../sweep';
 import { TestCase, TestCases } from './test-cases';
 import { DEPENDENCIES, api, methodArguments, constructs, create, propsOf } from './run-test-cases';
 
 const UNKNOWN = 'nonsense';
-/** The structs that warned of the unknown prop. */
+/** The structs that rejected the unknown prop. */
 const reported = new Set<string>();
 const names = new WeakMap<object, string>();
 /** Test cases with an unknown prop in each struct of the public API. */
@@ -41,65 +41,52 @@ const SPECIAL_SETUPS: [string, (chart: Chart) => unknown][] = [
 ];
 /** Base structs, and structs that the library returns. */
 const NEVER_PASSED = [
-  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'DeprecatedWebAppProps', 'ExplainedValue', 'HttpRouting', 'KedaScaling',
+  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'ExplainedValue', 'HttpRouting', 'JobProps', 'KedaScaling',
   'ObjectStoreProps', 'ProgramProps', 'ReplicatedWorkloadOptions', 'ReplicatedWorkloadProps',
   'RestoreFacts', 'ScalingBehavior', 'ServiceConnectionProps', 'StorageClassOptions',
 ];
 
-/** The paths at which the prop passed in silence, or had an effect. A case may be invalid for another reason. */
+/** The paths at which the prop was accepted. A case may be invalid for another reason. */
 function accepted(list: TestCase[], build: (value: any, path: string) => (chart: Chart) => unknown): string[] {
   return sampleOf(list, 17).filter(({ path, make, hostile }) => {
-    const chart = aChart();
-    let [manifests, error] = ['', ''];
-    let lines: string[] = [];
+    const chart = aLenientChart();
     try {
-      lines = warningsOf(() => {
-        build(make(), path)(chart);
-        manifests = JSON.stringify(objectsOf(chart));
-      });
-    } catch (thrown) {
-      error = String(thrown);
+      warningsOf(() => [build(make(), path)(chart), objectsOf(chart)]);
+      return true;
+    } catch (error) {
+      if (isReport(String(error))) reported.add(names.get(hostile as object)!);
+      return String(error).includes(UNKNOWN) && !isReport(String(error));
     }
-    const recorded = chart.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => data));
-    if ([error, ...recorded].some(isReport)) {
-      reported.add(names.get(hostile as object)!);
-    }
-    if (error !== '') {
-      // PatternDefaults.set() rejects it, as in all releases
-      return error.includes(UNKNOWN) && !(isReport(error) && path.startsWith('PatternDefaults.set'));
-    }
-    return !lines.some(isReport) || manifests.includes(`"${UNKNOWN}`);
   }).map(({ path }) => path);
 }
 
 const isReport = (line: string) => line.includes(`unknown prop '${UNKNOWN}'`);
 
 describe('an unknown prop', () => {
-  test.each(sampleOf(constructs(), 2))('is reported by %s at any depth', (name) => {
+  test.each(sampleOf(constructs(), 2))('is rejected by %s at any depth', (name) => {
     const otherProps = (path: string) => ({ ...DEPENDENCIES[name], ...DEPENDENCIES[path.split(/[.=[]/).slice(0, 2).join('.')] });
     expect(accepted(testCases.on(propsOf(name), name), (props, path) => create(name, { ...otherProps(path), ...props }))).toEqual([]);
   });
 
-  test.each(sampleOf(methodArguments(), 5).map((call) => [call.path, call] as const))('is reported by %s at any depth', (path, { parameter, call }) => {
+  test.each(sampleOf(methodArguments(), 5).map((call) => [call.path, call] as const))('is rejected by %s at any depth', (path, { parameter, call }) => {
     expect(accepted(testCases.on(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
   });
 
-  test('is reported in the result of Engine.bind at any depth', () => {
+  test('is rejected in the result of Engine.bind at any depth', () => {
     const spec = Object.values(api).find(({ name }) => name === 'EngineSpec')!;
     const list = testCases.props(spec).flatMap((prop) => testCases.on(prop, prop.name)
       .map((testCase) => ({ ...testCase, make: () => ({ [prop.name]: testCase.make() }) })));
     expect(accepted(list, (value) => (chart) => aBroker(chart, () => value, DEPENDENCIES[`EngineSpec.${Object.keys(value)[0]}`]))).toEqual([]);
   });
 
-  test.each(SPECIAL_SETUPS)('is reported by %s', (name, build) => {
-    const chart = aChart();
-    build(chart);
+  test.each(SPECIAL_SETUPS)('is rejected by %s', (name, build) => {
+    const chart = aLenientChart();
 
-    expect(warningsOf(() => objectsOf(chart)).filter(isReport)).toHaveLength(1);
+    expect(() => [build(chart), objectsOf(chart)]).toThrow(`unknown prop '${UNKNOWN}'`);
     reported.add(name);
   });
 
-  testIfFull('is reported by each struct that users pass', () => {
+  testIfFull('is rejected by each struct that users pass', () => {
     expect(Object.values(api).filter(({ name, datatype }) => datatype && !reported.has(name)).map(({ name }) => name)).toEqual(NEVER_PASSED);
   });
 });

@@ -1,6 +1,5 @@
-import { App, Chart } from 'cdk8s';
 import { brokenReferences } from '../../lib/replicated/references';
-import { objectsOf } from '../given';
+import { objectsOf, aLenientChart } from '../given';
 import { rejected, unsettled } from '../identities';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { sampleOf } from '../sweep';
@@ -10,7 +9,7 @@ import { MATRIX, Sample } from './matrix';
 const SAMPLES = sampleOf(MATRIX, 5);
 
 const objectsOfOne = ({ make }: Sample): any[] => {
-  const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
+  const chart = aLenientChart();
   make(chart);
   return objectsOf(chart);
 };

@@ -4,7 +4,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { Size } from 'cdk8s';
 import { AppSecret, ClusterProfile, FileSource, PatternDefaults, Rollout, StatelessWebAppProps, Volume } from '../../lib';
-import { aChart, aDatabase, aMigration, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
+import { aChart, aLenientChart, aDatabase, aMigration, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
 
 const asBuilt = 'its entry point starts as root';
 const BASELINE = { privileged: false, readOnlyRootFilesystem: false, runAsNonRoot: false, seccompProfile: { type: 'RuntimeDefault' } };
@@ -58,7 +58,9 @@ describe('an image that runs as it was built', () => {
       .connectTo(aWebApp(chart, {}, 'search'));
     const { spec } = objectsOf(chart).find(({ kind }) => kind === 'Job').spec.template;
 
-    expect(spec).toMatchObject({ initContainers: [{ securityContext: BASELINE }], containers: [{ securityContext: RESTRICTED }] });
+    expect(spec).toMatchObject({
+      initContainers: [{ securityContext: RESTRICTED }, { securityContext: BASELINE }], containers: [{ securityContext: RESTRICTED }],
+    });
   });
 
   test('reads its bindings and secret files after a change of its user', () => {
@@ -79,7 +81,7 @@ describe('an image that runs as it was built', () => {
   });
 
   test('gets a warning where the platform assigns users', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     PatternDefaults.of(chart).set({ cluster: ClusterProfile.openShift() });
 
     expect(warningsOf(() => podOf({ security: { asBuilt } }, chart))).toEqual([expect.stringContaining('replaces the user of its image')]);

@@ -4,7 +4,7 @@ import {
   ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, KeyValueEngine, PatternDefaults, Peer, PostgresVersion, ServerTls,
   ServiceMesh, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
-import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf } from '../given';
+import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, withTestData } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const PROXY = { proxy: true };
@@ -155,13 +155,13 @@ describe('the proxy of a connection', () => {
     ['search shop.svc.k8s.example svc.k8s.example k8s.example shop.svc.corp', 'svc.k8s.example'],
     ['search corp', 'svc.cluster.local'],
   ])('finds its Service without a namespace in the chart, with `%s`', (search, domain) => {
-    const chart = new Chart(new App(), 'anywhere');
+    const chart = new Chart(withTestData(new App()), 'anywhere');
     aWebApp(chart).connectTo(aDatabase(chart), PROXY);
     const script = scriptOf(chart).replace(/< .etc.resolv.conf[^]*/, '; printenv DOMAIN');
 
     const options = { input: `nameserver ::1\n${search}\n`, env: { ...process.env, NAMESPACE: 'shop' } };
     expect(String(execFileSync('sh', ['-c', script], options))).toBe(`${domain}\n`);
-    expect(scriptOf(chart)).toContain('"${FAMILY}@orders-primary.${NAMESPACE}.${DOMAIN}"');
+    expect(scriptOf(chart)).toContain('"$FAMILY@orders-primary.$NAMESPACE.$DOMAIN"');
   });
 
   test.each<[string, (chart: Chart) => void, string]>([

@@ -5,7 +5,7 @@ import {
   ProgramProps, ResourceField, TaintEffect, Toleration, Variable, Volume, ZoneSpread,
 } from '../../lib';
 import { objectOf, objectsOf } from '../declared';
-import { aChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker } from '../given';
+import { aChart, aLenientChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker } from '../given';
 import { podOf } from './given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
@@ -134,7 +134,6 @@ describe('a pod', () => {
       podOf(create(aChart(), { volumes: { '/tmp': Volume.scratch(Size.gibibytes(20)) } })).containers[0].resources.requests['ephemeral-storage']);
 
     expect(requests).toEqual(['2304Mi', '20736Mi']);
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/shop\/import.*set resources.ephemeralStorageRequest/)]]);
   });
 
   test('mounts parts of one claim', () => {
@@ -177,7 +176,7 @@ describe('probes', () => {
   });
 
   test('with HTTP on a gRPC port cause a warning', () => {
-    podOf(aWebApp(aChart(), { service: { appProtocol: AppProtocol.GRPC } }));
+    podOf(aWebApp(aLenientChart(), { service: { appProtocol: AppProtocol.GRPC } }));
 
     expect(warn.mock.calls).toEqual([[expect.stringContaining('use Health.grpc()')]]);
   });

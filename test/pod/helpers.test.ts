@@ -9,7 +9,7 @@ const html = Volume.scratch(Size.mebibytes(32));
 
 function built(props: Partial<StatelessWebAppProps>): any[] {
   const chart = aChart();
-  aWebApp(chart, props).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } });
+  aWebApp(chart, props).connectTo(aDatabase(chart), { env: { PGHOST: 'host' }, proxy: false });
   return objectsOf(chart);
 }
 

@@ -1,37 +1,10 @@
 import { Duration, Size } from 'cdk8s';
-import { Expose, FileSource, IngressController, PatternDefaults, Peer, Port, StatelessWebAppProps, Tls, Volume } from '../../lib';
-import { aChart, aWebApp, objectOf, objectsOf } from '../given';
+import { Expose, FileSource, IngressController, Peer, Port, StatelessWebAppProps, Tls, Volume } from '../../lib';
+import { aChart, aWebApp, objectsOf } from '../given';
 
 type Props = Partial<StatelessWebAppProps>;
 
 const rendered = (props: Props) => objectsOf(aWebApp(aChart(), props));
-
-describe.each<[string, string, unknown, (fields: object) => Props]>([
-  ['nodeLabels', 'nodeSelector', { pool: 'web' }, (scheduling) => ({ scheduling })],
-  ['drain', 'shutdownTimeout', Duration.minutes(2), (lifecycle) => ({ lifecycle })],
-  ['stickyFor', 'sessionAffinityTimeout', Duration.hours(1), (service) => ({ service })],
-  ['amongPods', 'internal', true, (options) => ({ ports: [Port.tcp('gossip', 7946, options)] })],
-])('the deprecated %s', (deprecated, current, value, propsWith) => {
-  test(`has the effect of ${current}`, () => {
-    expect(rendered(propsWith({ [deprecated]: value }))).toEqual(rendered(propsWith({ [current]: value })));
-    expect(rendered(propsWith({ [deprecated]: value }))).not.toEqual(rendered(propsWith({})));
-  });
-
-  test(`is rejected together with ${current}`, () => {
-    expect(() => rendered(propsWith({ [deprecated]: value, [current]: value }))).toThrow(`${deprecated} is deprecated`);
-  });
-});
-
-describe('nodeLabels in PatternDefaults', () => {
-  test.each<[string, Props, string]>([
-    ['is the default', {}, 'batch'],
-    ['is overridden by nodeSelector', { scheduling: { nodeSelector: { pool: 'web' } } }, 'web'],
-  ])('%s', (_, props, pool) => {
-    const chart = aChart();
-    PatternDefaults.of(chart).set({ scheduling: { nodeLabels: { pool: 'batch' } } });
-    expect(objectOf(aWebApp(chart, props), 'Deployment', 'api').spec.template.spec.nodeSelector.pool).toBe(pool);
-  });
-});
 
 describe('independent errors in one group of props', () => {
   const scratch = Volume.scratch(Size.mebibytes(1));

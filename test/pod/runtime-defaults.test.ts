@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
 import {
-  aChart, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectsOf, printed, warningsOf,
+  aChart, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectsOf,
 } from '../given';
 
 const [DISK, MEMORY] = [Volume.scratch(Size.gibibytes(1)), Volume.memory(Size.mebibytes(8))];
@@ -36,7 +36,7 @@ describe('the containers of an app', () => {
     ['stateful app', (props) => aStatefulApp(aChart(), props)],
     ['scheduled job', (props) => aScheduledJob(aChart(), props)],
     ['bootstrap job', (props) => new BootstrapJob(aChart(), 'seed', { image: 'a:1', ...props })],
-    ['Job with runtimeDefaults', (props) => aOneOffJob(aChart(), { ...props, runtimeDefaults: true })],
+    ['Job', (props) => aOneOffJob(aChart(), props)],
     ['Job with rerunOnUpgrade', (props) => aOneOffJob(aChart(), { ...props, rerunOnUpgrade: true })],
   ])('have a temporary directory for Ruby and a named user in a %s', (_, create) => {
     expect(runtimeOf(create(helpers))).toEqual(Array(3).fill({ variables: BOTH, account: account('/tmp') }));
@@ -94,33 +94,6 @@ describe('the containers of an app', () => {
   });
 });
 
-describe('pods without these defaults', () => {
-  test('are those of a site, and of a Job that would run again', () => {
-    const workloads = [new StaticSite(aChart(), 'site', { image: 'a:1' }), aOneOffJob(aChart())];
-
-    expect(workloads.flatMap(runtimeOf)).toEqual([{ variables: {} }, { variables: {} }]);
-  });
-
-  test.each<[Partial<ProgramProps>, string[]]>([
-    [{ command: ['sh', '-c', 'cd /app && A=b bin/rails db:migrate'] }, ['Ruby']],
-    [{ command: ['/rails/bin/docker-entrypoint'], args: ['./bin/rails', 'db:prepare'] }, ['Ruby']],
-    [{ env: { RAILS_ENV: 'production' } }, ['Ruby']],
-    [{ command: ['api', 'import', 'bundle', '--dir', '/rails'] }, []],
-    [{ init: [{ name: 'fetch', command: ['scp', 'a:b', '/tmp'] }] }, ['/etc/passwd']],
-    [{ command: ['ssh', 'a'], security: { passwdFile: false } }, []],
-    [{ command: ['dotnet', 'ef', 'database', 'update'] }, ['home directory']],
-    [{ command: ['uv', 'run', 'alembic'] }, ['home directory']],
-    [{ command: ['uv', 'run', 'alembic'], env: { HOME: '/tmp' } }, []],
-    [{ command: ['./mvnw', 'flyway:migrate'], security: { user: 1000 } }, []],
-    [{ command: ['dotnet', 'Migrate.dll'] }, []],
-  ])('with %j cause warnings about %j', (props, needs) => {
-    expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), props)))).toEqual(needs.map((need) => expect.stringContaining(need)));
-    expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { ...props, rerunOnUpgrade: true })))).toEqual([]);
-  });
-
-  test('cause a warning if they are known to run Ruby', () => {
-    expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { command: ['rails', 'db:seed'] })))).toEqual([printed(
-      '[shop/import] Ruby rejects its /tmp, which has no sticky bit: set runtimeDefaults: true. A Job that has run then runs once more',
-      'job-keeps-old-defaults')]);
-  });
+test('a site needs none of these defaults', () => {
+  expect(runtimeOf(new StaticSite(aChart(), 'site', { image: 'a:1' }))).toEqual([{ variables: {} }]);
 });

@@ -27,7 +27,7 @@ class Readiness(unittest.TestCase):
             self.status = apply_status.ApplyStatus('ns', self.patch)
 
     def patch(self, method, path, body, content_type):
-        self.annotations = {**self.annotations, **body['metadata']['annotations']}
+        self.annotations = {**self.annotations, **{'cdk8s-patterns/' + key: value for key, value in body['data'].items()}}
 
     def loops(self, *results, failures=()):
         """Returns whether the pod is ready after loops that find the apply done or not."""

@@ -236,13 +236,13 @@ class CompleteLoop(unittest.TestCase):
                         self.setUp()
                         self.pods[2]['metadata']['deletionTimestamp'] = 'now'
                         self.assertIn(str(error), ' '.join(self.loops(3)))
-                        self.assertLessEqual({('POST', 'events'), ('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status')},
+                        self.assertLessEqual({('POST', 'events'), ('PATCH', 'configmaps/orders-status')},
                                              set(self.requests))
 
     def test_the_controller_reports_what_it_waits_for(self):
         self.pods[2]['metadata']['deletionTimestamp'] = 'now'
         self.assertEqual(['provision', 'wait "orders-2 is terminating"'], self.loops(4))
-        self.assertEqual([('POST', 'events'), ('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status')], self.requests[:2])
+        self.assertEqual([('POST', 'events'), ('PATCH', 'configmaps/orders-status')], self.requests[:2])
 
 
 if __name__ == '__main__':

@@ -71,7 +71,7 @@ class PodRequests(unittest.TestCase):
         self.assertEqual([('DELETE', '/api/v1/namespaces/ns/persistentvolumeclaims/data-orders-1', {'preconditions': {'uid': 'c'}}),
                           ('DELETE', '/api/v1/namespaces/ns/pods/orders-1', {'preconditions': {'uid': 'p'}})], self.requests())
 
-    def test_the_controller_removes_an_existing_confirmation(self):
+    def test_the_controller_records_an_existing_confirmation_as_used(self):
         self.kube.return_value = {'metadata': {}}
         self.pods.statefulset = {'metadata': {'name': 'orders', 'annotations': {'other': 'x'}}}
         self.pods.withdraw_approval()
@@ -79,8 +79,7 @@ class PodRequests(unittest.TestCase):
         self.pods.statefulset['metadata']['annotations'][approval.APPROVED] = 'orders-1.0'
         self.pods.withdraw_approval()
         [(method, path, body, _)] = self.requests()
-        self.assertEqual(('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status',
-                          {'metadata': {'annotations': {approval.APPROVED: None}}}),
+        self.assertEqual(('PATCH', '/api/v1/namespaces/ns/configmaps/orders-status', {'data': {'used-approval': 'orders-1.0'}}),
                          (method, path, body))
 
     def test_the_controller_returns_the_creation_time_of_claims_with_a_volume(self):

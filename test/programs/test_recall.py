@@ -44,8 +44,8 @@ class RecallOfRemovedMembers(unittest.TestCase):
         self.before_call(path)
         if 'persistentvolumeclaims' in path:
             return self.claims.get(int(path[-1]))
-        if path.endswith('/status'):
-            [(key, value)] = body['metadata']['annotations'].items()
+        if path.endswith('-status'):
+            [(key, value)] = [('cdk8s-patterns/' + key, value) for key, value in body['data'].items()]
             self.annotations.update({key: value}) if value else self.annotations.pop(key)
         elif method == 'PATCH':
             if body['metadata']['resourceVersion'] != self.metadata['resourceVersion']:

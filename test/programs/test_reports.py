@@ -6,7 +6,7 @@ from unittest import mock
 
 from cdk8s_patterns.common import kube_api, reports
 from cdk8s_patterns.engine import approval
-from cdk8s_patterns.engine.controller.pods import REPORTS_VARIABLE, Pods
+from cdk8s_patterns.engine.controller.pods import Pods
 
 WHY, APPLIED, PHASE = (reports.PREFIX + key for key in ('why', 'applied', 'import'))
 
@@ -65,18 +65,9 @@ class Reports(unittest.TestCase):
         self.write({WHY: 'forbidden'})
         self.assertEqual({'why': 'forbidden'}, self.data)
 
-    def test_a_controller_that_has_never_read_the_statefulset_reports_where_its_variable_says(self):
-        for variables, resource in (({}, 'statefulsets/a/status'), ({REPORTS_VARIABLE: 'true'}, 'configmaps/a-status')):
-            call = mock.Mock(return_value=None)
-            with mock.patch.dict('os.environ', variables), mock.patch.object(reports, 'read', side_effect=OSError):
-                Pods('shop').statefulset_for_report('a')
-            reports.write('shop', 'a', {WHY: 'forbidden'}, call)
-            self.assertEqual('shop/' + resource, call.call_args.args[1].partition('/namespaces/')[2])
-
-    def test_such_a_report_leaves_the_others_and_is_removed_later(self):
+    def test_a_report_without_a_read_leaves_the_others_and_is_removed_later(self):
         self.data = {reports.OWNER: '1', 'import': 'done'}
-        with mock.patch.dict('os.environ', {REPORTS_VARIABLE: 'true'}), \
-                mock.patch.object(reports, 'read', side_effect=OSError):
+        with mock.patch.object(reports, 'read', side_effect=OSError):
             Pods('shop').statefulset_for_report('a')
         self.write({WHY: 'forbidden'})
         self.assertEqual('forbidden', self.read()[WHY])

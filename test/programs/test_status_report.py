@@ -14,11 +14,11 @@ class StatusReport(unittest.TestCase):
 
     def call(self, method, path, body, content_type=None):
         if method == 'PATCH':
-            self.assertEqual(('/apis/apps/v1/namespaces/ns/statefulsets/orders/status', 'application/merge-patch+json'), (path, content_type))
-            [(key, text)] = body['metadata']['annotations'].items()
-            self.assertEqual('cdk8s-patterns/why', key)
+            self.assertEqual(('/api/v1/namespaces/ns/configmaps/orders-status', 'application/merge-patch+json'), (path, content_type))
+            [(key, text)] = body['data'].items()
+            self.assertEqual('why', key)
             self.patches.append(text)
-            self.object['metadata']['annotations'] = {key: text} if text else {}
+            self.object['metadata']['annotations'] = {'cdk8s-patterns/why': text} if text else {}
         else:
             self.assertEqual(('POST', '/api/v1/namespaces/ns/events'), (method, path))
             self.events.append(body)

@@ -1,4 +1,5 @@
-// Records a release: its jsii assembly, the programs written against it, and what it renders for them. npm run released:add -- COMMIT
+// Records a release in place of the last: its jsii assembly, the programs written against it, and what it renders for them.
+// npm run released:add -- COMMIT
 import { deepStrictEqual } from 'assert';
 import { execFileSync } from 'child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'fs';
@@ -6,7 +7,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { collectPrograms } from './collect';
 import { Project } from './project';
-import { appendRelease, writeRecording } from './release';
+import { LAST_RELEASE, appendRelease, writeRecording } from './release';
 
 const ROOT = join(__dirname, '..', '..');
 
@@ -18,7 +19,7 @@ function recordAssembly(release: string, checkout: string): void {
 }
 
 function recordPrograms(release: string, checkout: string): void {
-  const programs = collectPrograms(release, checkout);
+  const programs = collectPrograms(checkout);
   const project = new Project(programs, join(checkout, 'lib'));
   try {
     const results = project.synth();
@@ -42,6 +43,7 @@ try {
   recordPrograms(release, checkout);
   recordAssembly(release, checkout);
   appendRelease(release);
+  if (release !== LAST_RELEASE) rmSync(join(__dirname, LAST_RELEASE), { recursive: true });
 } finally {
   rmSync(checkout, { recursive: true });
 }

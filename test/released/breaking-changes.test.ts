@@ -1,7 +1,7 @@
 import { breakingChanges } from './breaking-changes';
 import { readRecording } from './release';
 
-const RELEASED = JSON.stringify(readRecording('447f567', 'rendered')['test/released/samples.ts'].manifests['everything.k8s.yaml']);
+const RELEASED = JSON.stringify(readRecording('rendered')['test/released/samples.ts'].manifests['everything.k8s.yaml']);
 
 /** The breaking changes after a replacement in the JSON of a manifest. */
 function changesAfter(pattern: RegExp, replacement: string): string[] {

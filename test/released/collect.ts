@@ -1,13 +1,15 @@
 import { isUtf8 } from 'buffer';
-import { existsSync, readFileSync, readdirSync, statSync } from 'fs';
+import { readFileSync, readdirSync, statSync } from 'fs';
 import { dirname, join, relative } from 'path';
 import * as cdk8s from 'cdk8s';
 import type { Programs } from './release';
 
-/** The entry points that are recorded, if a release has them. */
+/** The entry points that are recorded. */
 const ENTRY_POINTS = [
   'apps/main.ts', 'apps/real/main.ts', 'apps/stages/main.ts', 'apps/starter/main.ts', 'test/consumers/app.js', 'test/lint/render.ts',
 ];
+/** The entry points in this folder. */
+const SAMPLES = ['samples.ts', 'one-off-jobs.ts'];
 /** The files that they import or read. */
 const SOURCES = /^(apps\/|test\/((backup\/|replicated\/cloudnative-pg\/)?given\.ts|everything\.ts|consumers\/app\.js|pod\/config\/files\/|(engines|lint)\/.*(?<!\.test)\.ts$))/;
 /** Replaces a file that the samples import, and that uses internals of the library. */
@@ -15,20 +17,16 @@ const STUBS = { 'test/rendered.ts': 'export function keepRendered(..._: unknown[
 /** An example of the docs that can't run by itself. */
 const NEEDS_USERS_FILE = /new Include\(/;
 
-/** Collects the example apps, the examples of the docs and the samples of the tests in a checkout, and the programs in the release's folder here. */
-export function collectPrograms(release: string, checkout: string): Programs {
+/** Collects the example apps, the examples of the docs and the samples of the tests in a checkout. */
+export function collectPrograms(checkout: string): Programs {
   const paths = filesOf(checkout, ['apps', 'test']).filter((path) => SOURCES.test(path));
-  const additional = [
-    ...filesOf(__dirname, [release]).filter((path) => path.endsWith('.ts')),
-    ...paths.includes('test/everything.ts') ? ['samples.ts'] : [],
-  ];
   const scripts = Object.fromEntries([
     ...['README.md', ...filesOf(checkout, ['docs'])].flatMap((page) => examplesOf(checkout, page)),
-    ...additional.map((path) => [`test/released/${path}`, readFileSync(join(__dirname, path), 'utf8')]),
+    ...SAMPLES.map((path) => [`test/released/${path}`, readFileSync(join(__dirname, path), 'utf8')]),
   ]);
   const files = { ...Object.fromEntries(paths.map((path) => [path, readFileSync(join(checkout, path))])), ...STUBS, ...scripts };
   return {
-    entryPoints: [...ENTRY_POINTS.filter((path) => existsSync(join(checkout, path))), ...Object.keys(scripts)],
+    entryPoints: [...ENTRY_POINTS, ...Object.keys(scripts)],
     files: Object.fromEntries(Object.keys(files).map((path) => [path, recorded(path, Buffer.from(files[path]))])),
   };
 }

@@ -6,7 +6,7 @@ import {
   StatefulAppProps, StatelessWebAppProps, StorageClass, UpdateStrategy, Volume,
 } from '../../lib';
 import { Shop } from '../../apps/shop/shop';
-import { aChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, postgresql } from '../given';
+import { aChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, postgresql, withTestData } from '../given';
 import { identities, immutable, names } from '../identities';
 import { testIfFull } from '../sweep';
 
@@ -137,6 +137,7 @@ describe('compatibility of ReplicatedDatabase', () => {
       'RoleBinding orders-controller shop/orders/Controller/Workload/RoleBinding',
       'Deployment orders-controller shop/orders/Controller/Workload/Resource',
       'NetworkPolicy orders-controller shop/orders/Controller/Workload/NetworkPolicy/Resource',
+      'ConfigMap orders-status shop/orders/Controller/Reports',
     ]);
   });
 
@@ -173,7 +174,7 @@ describe('constructs that move in the construct tree', () => {
   test.each([
     ['another chart', () => aChart('site')],
     ['a construct in between', () => new Construct(new Construct(aChart(), 'Backend'), 'Services')],
-    ['an app with more charts', () => new Chart(new Chart(new App(), 'everything'), 'shop', { namespace: 'shop' })],
+    ['an app with more charts', () => new Chart(new Chart(withTestData(new App()), 'everything'), 'shop', { namespace: 'shop' })],
   ])('keep names and immutable fields in %s', (_, place) => {
     const [here, there] = [placed(aChart()), placed(place())];
     expect(names(there)).toEqual(names(here));
@@ -267,18 +268,18 @@ describe('Job that generates passwords', () => {
 });
 
 describe('reproducible output', () => {
-  const here = new App();
+  const here = withTestData(new App());
   new Shop(here, 'shop');
 
   test('a second synthesis renders the same bytes', () => {
-    const again = new App();
+    const again = withTestData(new App());
     new Shop(again, 'shop');
     expect(here.synthYaml()).toBe(here.synthYaml());
     expect(again.synthYaml()).toBe(here.synthYaml());
   });
 
   testIfFull('another process renders the same bytes', () => {
-    const program = 'const { App } = require("cdk8s"); const app = new App(); new (require("./apps/shop/shop").Shop)(app, "shop"); process.stdout.write(app.synthYaml());';
+    const program = 'const { App } = require("cdk8s"); const app = withTestData(new App()); new (require("./apps/shop/shop").Shop)(app, "shop"); process.stdout.write(app.synthYaml());';
     const there = execFileSync(process.execPath, ['-r', 'ts-node/register', '-e', program], { cwd: `${__dirname}/../..`, encoding: 'utf8', maxBuffer: 1 << 24 });
     expect(there).toBe(here.synthYaml());
   });

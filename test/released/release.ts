@@ -15,7 +15,7 @@ export interface Results {
   [entryPoint: string]: { manifests: { [file: string]: any[] }; error?: string };
 }
 
-/** The compressed JSON files in the folder of a release. */
+/** The compressed JSON files in the folder of the last release. */
 interface Recordings {
   assembly: object;
   programs: Programs;
@@ -27,12 +27,15 @@ const COMMITS = join(__dirname, 'commits.txt');
 /** The commits of all releases, from the oldest to the newest. */
 export const RELEASES = readFileSync(COMMITS, 'utf8').trim().split(/\s+/);
 
+/** The only release whose programs are recorded. */
+export const LAST_RELEASE = RELEASES.at(-1)!;
+
 export function appendRelease(release: string): void {
   if (!RELEASES.includes(release)) appendFileSync(COMMITS, `${release}\n`);
 }
 
-export function readRecording<Name extends keyof Recordings>(release: string, name: Name): Recordings[Name] {
-  return JSON.parse(brotliDecompressSync(readFileSync(join(__dirname, release, `${name}.json.br`))).toString());
+export function readRecording<Name extends keyof Recordings>(name: Name): Recordings[Name] {
+  return JSON.parse(brotliDecompressSync(readFileSync(join(__dirname, LAST_RELEASE, `${name}.json.br`))).toString());
 }
 
 export function writeRecording<Name extends keyof Recordings>(release: string, name: Name, content: Recordings[Name]): void {

@@ -16,7 +16,7 @@ function controllerOf(cluster: ReplicatedWorkload): any {
 
 /** Returns the digest of the StatefulSet, which the controller must have too. */
 function digestOf(cluster: ReplicatedWorkload): string | undefined {
-  const digest = cluster.statefulSet.toJson().metadata.annotations?.[DECLARED];
+  const digest = cluster.statefulSet.toJson().metadata.annotations?.['cdk8s-patterns/declaration'];
   expect(controllerOf(cluster)?.spec.template.metadata.annotations[DECLARED]).toBe(digest);
   return digest;
 }

@@ -74,7 +74,7 @@ describe.each(sampleOf(WORKLOADS, WORKLOADS.length - 1))('the volume expansion o
 
     expect(objects.map(({ fields }) => fields)).toEqual([
       ['spec.template.metadata.annotations.cdk8s-patterns/declared'],
-      ['metadata.annotations.cdk8s-patterns/declared', 'metadata.annotations.cdk8s-patterns/expansion'],
+      ['metadata.annotations.cdk8s-patterns/declaration', 'metadata.annotations.cdk8s-patterns/expansion'],
     ]);
   });
 

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
-import { Architecture, HostSpread, ImagePullPolicy, ReplicatedDatabaseProps, ServerTls, Toleration } from '../../lib';
+import { HostSpread, ReplicatedDatabaseProps, Toleration } from '../../lib';
 import { MemoEngine } from '../engines/memo';
-import { aBroker, aChart, aDatabase, objectsOf } from '../given';
+import { aChart, aDatabase, objectsOf } from '../given';
 
 /** The pod templates of the members, the controller and the Job. */
 function podsOf(props: Partial<ReplicatedDatabaseProps>): any[] {
@@ -47,24 +47,6 @@ describe('the groups of props', () => {
 });
 
 describe('deprecated names', () => {
-  test('flat props mean the same as their groups, and can\'t be combined with them', () => {
-    const scheduling = { zones: ['a'], hostSpread: HostSpread.PREFERRED, architecture: Architecture.ARM64 };
-    expect(objectsOf(aDatabase(aChart(), { ...scheduling, imagePullPolicy: ImagePullPolicy.NEVER, partOf: 'site' })))
-      .toEqual(objectsOf(aDatabase(aChart(), { scheduling, imagePull: { policy: ImagePullPolicy.NEVER }, metadata: { partOf: 'site' } })));
-    expect(() => aDatabase(aChart(), { zones: ['b'], scheduling })).toThrow('zones is deprecated');
-  });
-
-  test('readAnew and want mean the same as reloadable and config', () => {
-    const [folder, programs] = [{ name: 'settings', path: '/etc/memo', files: { 'memo.conf': 'a' } }, { 'engine.py': '' }];
-    expect(objectsOf(aBroker(aChart(), () => ({ folder: { ...folder, readAnew: ['memo.conf'] }, controller: { programs, want: { a: 1 } } }))))
-      .toEqual(objectsOf(aBroker(aChart(), () => ({ folder: { ...folder, reloadable: ['memo.conf'] }, controller: { programs, config: { a: 1 } } }))));
-  });
-
-  test('selfMade and furtherEndpoint mean the same as selfSigned and additionalEndpoint', () => {
-    const broker = aBroker(aChart(), () => ({ endpoints: [{ suffix: 'client', ports: ['memo'] }, { suffix: 'page', ports: ['memo'] }] }));
-    expect(broker.furtherEndpoint('page').name).toBe(broker.additionalEndpoint('page').name);
-    expect(ServerTls.selfMade()).toEqual(ServerTls.selfSigned());
-  });
 });
 
 describe('errors of independent props', () => {

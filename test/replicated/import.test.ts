@@ -5,7 +5,7 @@ import {
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { isolatedCopy } from '../../lib/cli/commands/prove/isolated-copy';
 import { aStore } from '../backup/given';
-import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql, warningsOf } from '../given';
+import { aChart, aLenientChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql, warningsOf } from '../given';
 import { sampleOf } from '../sweep';
 import { Row, testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
@@ -40,10 +40,10 @@ describe('an import', () => {
     [/runs PostgreSQL 18/, { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }) }, true],
     [/owners lack REPLICATION/, {}, false],
     [/has metrics/, { metrics: Metrics.prometheus() }, true],
-  ])('warns that a source with an operator %s', (warning, props, offline) => {
+  ])('fails if a source with an operator %s', (warning, props, offline) => {
     const chart = aChart();
     const sources = { orders: anOperatorDatabase(chart, props, 'old') };
-    expect(warningsOf(() => objectsOf(anImport(chart, { sources, offline })))).toEqual([expect.stringMatching(warning)]);
+    expect(() => objectsOf(anImport(chart, { sources, offline }))).toThrow(warning);
   });
 
   test('bypasses the pooler of an operator', () => {
@@ -75,7 +75,7 @@ describe('an import', () => {
     ['the extension vector', {}, { extensions: [{ name: 'vector' }] }],
   ], 5))('warns if only its source has %s', (what, props, ofEngine) => {
     const declared = { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, ...ofEngine }), ...props };
-    const warnings = (ofSuccessor: object, chart = aChart()) =>
+    const warnings = (ofSuccessor: object, chart = aLenientChart()) =>
       warningsOf(() => objectsOf(anImport(chart, { sources: { orders: aDatabase(chart, declared, 'old') }, offline: true }, ofSuccessor)));
 
     expect(warnings({})).toEqual([expect.stringContaining(`the source 'old' has ${what}, which this cluster lacks`)]);
@@ -83,7 +83,7 @@ describe('an import', () => {
   });
 
   test.each([aDatabase, anOperatorDatabase])('warns of the other databases of its source', (aSource) => {
-    const chart = aChart();
+    const chart = aLenientChart();
     const sources = { orders: aSource(chart, { databases: [{ name: 'shop' }, { name: 'billing' }] }, 'old').database('shop') };
     expect(warningsOf(() => objectsOf(anImport(chart, { sources, offline: true })))).toEqual([expect.stringContaining('also has billing, which')]);
   });

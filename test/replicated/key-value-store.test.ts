@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { MemoEngine } from '../engines/memo';
 import {
-  aBroker, aChart, aDatabase, aKeyValueStore, aWebApp, aWorker, objectOf, objectsOf, postgresql, rabbitmq, valkey,
+  aBroker, aChart, aLenientChart, aDatabase, aKeyValueStore, aWebApp, aWorker, objectOf, objectsOf, postgresql, rabbitmq, valkey,
 } from '../given';
 
 const URI = 'memo://{username}:{password}@{host}:{port}/{databaseNumber}';
@@ -24,7 +24,7 @@ const FULL: Partial<EngineSpec> = {
   sidecars: [{ name: 'agent', image: EnginePrograms.python().image, sharesAll: true, liveness: Probe.tcp({ port: 7001 }) }],
 };
 const custom = (spec: Partial<EngineSpec> = {}, props: Partial<KeyValueStoreProps> = {}) =>
-  aKeyValueStore(aChart(), { engine: new MemoEngine(() => ({ ...FULL, ...spec })), ...props });
+  aKeyValueStore(aLenientChart(), { engine: new MemoEngine(() => ({ ...FULL, ...spec })), ...props });
 const TWO = { accounts: [{ name: 'a' }, { name: 'b', database: 2 }] };
 
 describe('a store with a custom engine', () => {
@@ -59,7 +59,7 @@ describe('a store with a custom engine', () => {
 
   test('gives clients of an additional endpoint their credentials, but not the uri of another Service', () => {
     const store = custom({}, TWO);
-    aWebApp(store.node.scope!).connectTo(store.additionalEndpointAs('finder', 'b'));
+    aWebApp(store.node.scope!).connectTo(store.additionalEndpointAs('finder', 'b'), { proxy: false });
     const { volumes } = objectOf(store, 'Deployment', 'api').spec.template.spec;
     const [, { secret }] = volumes.find(({ name }: any) => name === 'binding-jobs-b-finder').projected.sources;
 
@@ -102,7 +102,7 @@ describe('an error has the solution for', () => {
 
 describe('ScalingTrigger.redisListIn()', () => {
   const scaled = (target: (chart: ReturnType<typeof aChart>) => IConnectable) => {
-    const chart = aChart();
+    const chart = aLenientChart();
     const triggers = [ScalingTrigger.redisListIn(target(chart), { listName: 'celery', listLength: 20 })];
     aWorker(chart, { eventScaling: { maxReplicas: 5, triggers } });
     return chart;

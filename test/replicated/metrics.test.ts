@@ -60,7 +60,7 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter })
       !['PodMonitor', 'PrometheusRule'].includes(kind) && !(kind === 'NetworkPolicy' && metadata.name === 'orders')
       && !ofExporter.some((name) => `${kind} ${metadata.name}`.startsWith(name)))
       // the digest of the controller's configuration
-      .map((object) => JSON.stringify(object).replace(/(?<=\/declared":")\w+/, ''));
+      .map((object) => JSON.stringify(object).replace(/(?<=\/declar(ed|ation)":")\w+/, ''));
     expect(rest(aMonitored())).toEqual(rest(aDatabase(aChart(), { engine: engine() })));
   });
 

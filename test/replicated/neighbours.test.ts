@@ -1,14 +1,16 @@
 import { Size } from 'cdk8s';
-import { Edition, MessageBroker, PatternDefaults, RabbitmqPermission } from '../../lib';
-import { aChart, aDatabase, aKeyValueStore, aWebApp, aWorker, objectsOf, rabbitmq, warningsOf } from '../given';
+import { MessageBroker, PatternDefaults, RabbitmqPermission } from '../../lib';
+import {
+  aChart, aLenientChart, aDatabase, aKeyValueStore, aWebApp, aWorker, objectsOf, rabbitmq, warningsOf,
+} from '../given';
 
-function chartWith(edition?: Edition) {
+function chartWith() {
   const chart = aChart();
-  PatternDefaults.of(chart).set({ edition, strict: false, separatePrograms: false });
+  PatternDefaults.of(chart).set({ strict: false, separatePrograms: false });
   return chart;
 }
 
-const broker = (permissions?: RabbitmqPermission[], chart = chartWith(Edition.V2027)) =>
+const broker = (permissions?: RabbitmqPermission[], chart = chartWith()) =>
   new MessageBroker(chart, 'events', {
     storage: { size: Size.gibibytes(10) },
     accounts: [{ name: 'shop' }, { name: 'sales' }],
@@ -51,18 +53,13 @@ describe('sharing an account that can delete the data of its owner is a finding'
     [{ keyPrefixes: ['sales:'] }, []], [{ readOnly: true }, []],
   ])('for Valkey with %j: %j', (props, expected) => {
     const accounts = [{ name: 'shop', keyPrefixes: ['shop:'] }, { name: 'sales', ...props }];
-    expect(findings(aKeyValueStore(chartWith(Edition.V2027), { accounts }))).toEqual(expected);
-  });
-
-  test('only with the edition', () => {
-    expect(findings(broker(undefined, chartWith()))).toEqual([]);
+    expect(findings(aKeyValueStore(chartWith(), { accounts }))).toEqual(expected);
   });
 });
 
-test.each([aDatabase, aWebApp])('a connection to another App is a warning that fails no strict program', (server) => {
-  const chart = aChart();
-  PatternDefaults.of(chart).set({ strict: true });
+test.each([aDatabase, aWebApp])('a connection to another App is a warning', (server) => {
+  const chart = aLenientChart();
 
-  expect(warningsOf(() => [aWorker(chart).connectTo(server(aChart())), objectsOf(chart)]))
+  expect(warningsOf(() => [aWorker(chart).connectTo(server(aLenientChart())), objectsOf(chart)]))
     .toEqual([expect.stringMatching(/leads to another App.*allowClient/)]);
 });

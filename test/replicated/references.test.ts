@@ -1,11 +1,11 @@
 import { App } from 'cdk8s';
 import { Shop } from '../../apps/shop/shop';
-import { objectsOf, withoutDigest } from '../given';
+import { objectsOf, withoutDigest, withTestData } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 
 /** The objects of the shop, after a change. */
 function shop(change: (objects: any[]) => any[] = (objects) => objects): any[] {
-  return change(structuredClone(objectsOf(new Shop(new App(), 'shop'))));
+  return change(structuredClone(objectsOf(new Shop(withTestData(new App()), 'shop'))));
 }
 
 const find = (objects: any[], kind: string, name: string) => objects.find((object) => object.kind === kind && object.metadata.name === name);

@@ -1,18 +1,18 @@
 import { ApiObject, Size } from 'cdk8s';
 import { Credentials, HostSpread, ReplicatedDatabaseProps } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf, printed } from '../given';
+import { aChart, aLenientChart, aDatabase, aWebApp, objectOf, objectsOf, printed } from '../given';
 
 function statefulSetOf(props: Partial<ReplicatedDatabaseProps> = {}): any {
-  return objectOf(aDatabase(aChart(), props), 'StatefulSet', 'orders');
+  return objectOf(aDatabase(aLenientChart(), props), 'StatefulSet', 'orders');
 }
 
 /** The Secrets that the Job creates. */
 function generatedBy(props: Partial<ReplicatedDatabaseProps> = {}): any[] {
-  return JSON.parse(objectOf(aDatabase(aChart(), props), 'ConfigMap', 'orders-credentials').data['secrets.json']);
+  return JSON.parse(objectOf(aDatabase(aLenientChart(), props), 'ConfigMap', 'orders-credentials').data['secrets.json']);
 }
 
 describe('a ReplicatedDatabase with only the required props', () => {
-  const database = aDatabase(aChart());
+  const database = aDatabase(aLenientChart());
   const { spec } = objectOf(database, 'StatefulSet', 'orders');
   const pod = spec.template.spec;
 
@@ -51,30 +51,30 @@ describe('a ReplicatedDatabase with only the required props', () => {
     expect(ApiObject.of(database)).toBe(database.statefulSet);
     expect([database.headlessService, database.primaryService, database.replicasService].map(({ name }) => name))
       .toEqual(['orders-headless', 'orders-primary', 'orders-replicas']);
-    expect([database.serviceAccount, database.disruptionBudget].map((object) => object?.kind)).toEqual(['ServiceAccount', 'PodDisruptionBudget']);
+    expect([database.serviceAccount, database.podDisruptionBudget].map((object) => object?.kind)).toEqual(['ServiceAccount', 'PodDisruptionBudget']);
   });
 });
 
 describe('scheduling of members', () => {
   test('members are spread across the given zones', () => {
-    expect(statefulSetOf({ zones: ['a', 'b', 'c'] }).spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms)
+    expect(statefulSetOf({ scheduling: { zones: ['a', 'b', 'c'] } }).spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms)
       .toEqual([{ matchExpressions: [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: ['a', 'b', 'c'] }] }]);
   });
 
   test('accepts five members in three zones, and any number in one zone', () => {
-    expect(() => aDatabase(aChart(), { members: 5, zones: ['a', 'b', 'c'] })).not.toThrow();
-    expect(() => aDatabase(aChart(), { members: 3, zones: ['a'] })).not.toThrow();
+    expect(() => aDatabase(aChart(), { members: 5, scheduling: { zones: ['a', 'b', 'c'] } })).not.toThrow();
+    expect(() => aDatabase(aChart(), { members: 3, scheduling: { zones: ['a'] } })).not.toThrow();
   });
 
   test('accepts a single member with several zones', () => {
     const warnings = jest.spyOn(console, 'warn').mockImplementation();
-    const { nodeAffinity } = statefulSetOf({ members: 1, zones: ['a', 'b'] }).spec.template.spec.affinity;
+    const { nodeAffinity } = statefulSetOf({ members: 1, scheduling: { zones: ['a', 'b'] } }).spec.template.spec.affinity;
     expect(nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].values).toEqual(['a', 'b']);
     warnings.mockRestore();
   });
 
   test('can run all members on one node for tests', () => {
-    expect(statefulSetOf({ hostSpread: HostSpread.PREFERRED }).spec.template.spec.affinity.podAntiAffinity)
+    expect(statefulSetOf({ scheduling: { hostSpread: HostSpread.PREFERRED } }).spec.template.spec.affinity.podAntiAffinity)
       .not.toHaveProperty('requiredDuringSchedulingIgnoredDuringExecution');
   });
 });
@@ -173,7 +173,7 @@ describe('a single member', () => {
   afterEach(() => warn.mockRestore());
 
   test('warns once that the data isn\'t replicated', () => {
-    const database = aDatabase(aChart(), { members: 1 });
+    const database = aDatabase(aLenientChart(), { members: 1 });
     expect(warn).not.toHaveBeenCalled();
     objectsOf(database);
     objectsOf(database);
@@ -202,7 +202,7 @@ test('the size of /dev/shm depends on the member\'s memory', () => {
 });
 
 describe('the controller of a database', () => {
-  const specOf = (kind: string): any => objectOf(aDatabase(aChart()), kind, 'orders-controller');
+  const specOf = (kind: string): any => objectOf(aDatabase(aLenientChart()), kind, 'orders-controller');
 
   test('may only delete the claims and pods of its members and Patroni\'s ConfigMaps', () => {
     const deletes = specOf('Role').rules.filter(({ verbs }: any) => verbs.includes('delete'));
@@ -213,9 +213,9 @@ describe('the controller of a database', () => {
     ]);
   });
 
-  test('reports what it waits for in an annotation of the StatefulSet and in Events', () => {
+  test('reports what it waits for in a ConfigMap and in Events', () => {
     expect(specOf('Role').rules).toEqual(expect.arrayContaining([
-      { apiGroups: ['apps'], resources: ['statefulsets/status'], resourceNames: ['orders'], verbs: ['patch'] },
+      { apiGroups: [''], resources: ['configmaps'], resourceNames: ['orders-status'], verbs: ['get', 'patch'] },
       { apiGroups: ['apps'], resources: ['statefulsets/scale'], resourceNames: ['orders'], verbs: ['patch'] },
       { apiGroups: [''], resources: ['events'], verbs: ['create', 'list'] },
     ]));
@@ -243,7 +243,7 @@ describe('the controller of a database', () => {
 });
 
 describe('a namespace with resource limits', () => {
-  const sized = objectsOf(aDatabase(aChart(), {
+  const sized = objectsOf(aDatabase(aLenientChart(), {
     controllerResources: { cpu: '50m', memory: Size.mebibytes(128) }, credentialsResources: { cpu: '60m', memory: Size.mebibytes(160) },
   }));
   const requestsOf = (kind: string): any => sized.find((object) => object.kind === kind)!.spec.template.spec.containers[0].resources.requests;

@@ -1,6 +1,6 @@
 import { ApiObject, Chart, JsonPatch } from 'cdk8s';
 import { EngineSpec, MessageBroker, Probe } from '../../lib';
-import { aBroker, aChart, aDatabase, objectsOf } from '../given';
+import { aBroker, aDatabase, objectsOf, aLenientChart } from '../given';
 
 /** The errors of the synthesis of a broker with this engine spec. */
 function errorsOf(spec: Partial<EngineSpec>, change: (broker: MessageBroker) => void = () => undefined): string[] {
@@ -8,7 +8,7 @@ function errorsOf(spec: Partial<EngineSpec>, change: (broker: MessageBroker) => 
 }
 
 function errorsIn(build: (chart: Chart) => unknown): string[] {
-  const chart = aChart();
+  const chart = aLenientChart();
   build(chart);
   try {
     objectsOf(chart);

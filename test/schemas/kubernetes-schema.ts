@@ -80,6 +80,8 @@ const cache = new Map<string, Validators>();
  * @returns the mistakes; none if the API server of that minor knows every field and type of the manifest
  */
 export function schemaErrors(manifest: any, minor: string): string[] {
+  // its fields are some of those of a Deployment
+  if (manifest?.kind === 'ReplicaSet') return schemaErrors({ ...manifest, kind: 'Deployment' }, minor);
   const kind = `${manifest?.apiVersion}/${manifest?.kind}`;
   const name = manifest?.metadata?.name;
   const subject = name === undefined || name === null ? kind : `${kind} ${name}`;

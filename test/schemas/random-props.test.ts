@@ -10,7 +10,7 @@ import { brokenReferences } from '../../lib/replicated/references';
 import { toYaml } from '../../lib/core/manifest';
 import { ENGINES } from '../engines/list';
 import { ClusterProps, EngineSample, aCluster } from '../engines/sample';
-import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql } from '../given';
+import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql, aLenientChart } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from './kubernetes-schema';
 import { runs } from '../sweep';
 
@@ -66,7 +66,7 @@ const webAppProps: fc.Arbitrary<Partial<StatelessWebAppProps>> = fc.tuple(
     rollout: seconds(6000, 7200).map((progressDeadline) => Rollout.rolling({ progressDeadline })),
     expose: exposure,
     security: some<any>({ user: fc.integer({ min: 1, max: GREATEST_ID }) }),
-    pull: some<any>({ policy: fc.constantFrom(...Object.values(ImagePullPolicy)) }),
+    imagePull: some<any>({ policy: fc.constantFrom(...Object.values(ImagePullPolicy)) }),
     metadata: some<any>({ partOf: text(/^[a-zA-Z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?$/) }),
   }),
   scale,
@@ -120,13 +120,13 @@ const commonProps = (sample: EngineSample): fc.Arbitrary<Partial<ClusterProps>> 
       }),
       resources: resources(1024),
       credentialsResources: resources(64),
-      hostSpread: fc.constantFrom(...Object.values(HostSpread)),
-      imagePullPolicy: fc.constantFrom(...Object.values(ImagePullPolicy)),
-      partOf: text(/^[a-zA-Z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?$/),
+      scheduling: some<any>({ hostSpread: fc.constantFrom(...Object.values(HostSpread)) }),
+      imagePull: some<any>({ policy: fc.constantFrom(...Object.values(ImagePullPolicy)) }),
+      metadata: some<any>({ partOf: text(/^[a-zA-Z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?$/) }),
     }),
     zones,
     fc.boolean(),
-  ).map(([promise, props, list, limited]) => ({ ...props, ...promise, ...(limited ? { zones: list } : {}) }));
+  ).map(([promise, props, list, limited]) => ({ ...props, ...promise, ...(limited ? { scheduling: { ...props.scheduling, zones: list } } : {}) }));
 };
 
 const OWN_PROPS = new Map(ENGINES.map((sample) => [sample, sample.props()]));
@@ -153,7 +153,7 @@ const site: fc.Arbitrary<Site> = fc.record({
 });
 
 function build({ names: [clusterName, statefulName, ...names], apps, cluster: { sample, props }, stateful, paths }: Site): Chart {
-  const chart = aChart('shop', new PatternApp());
+  const chart = aLenientChart('shop', new PatternApp());
   const built = aCluster(sample, chart, props, clusterName);
   const target = sample.target?.(built, props) ?? built;
   const members = aStatefulApp(chart, stateful, statefulName);
@@ -254,12 +254,12 @@ describe('random invalid props', () => {
     ['name', label(LONGEST_NAME_OF_A_DATABASE).map((name) => ({ name }))],
     ['members', fc.oneof(fc.integer({ max: 0 }), fc.integer({ min: 8 }), fc.constantFrom(2, 4, 6, NaN, 1.5)).map((members) => ({ members }))],
     ['durability', fc.string().map((durability) => ({ durability: durability as Durability }))],
-    ['hostSpread', fc.string().map((hostSpread) => ({ hostSpread: hostSpread as HostSpread }))],
+    ['hostSpread', fc.string().map((hostSpread) => ({ scheduling: { hostSpread: hostSpread as HostSpread } }))],
     ['database', fc.oneof(sqlName, text(/^[a-z]{1,9}_$/), text(/^[a-z]{64,80}$/)).map((name) => ({ databases: [{ name }] }))],
     ['owner', sqlName.map((owner) => ({ databases: [{ name: 'orders', owner }] }))],
     ['parameters', not(/^[a-z_][a-z0-9_]*(\.[a-z_][a-z0-9_]*)?$/).map((name) => ({ engine: postgresql({ [name]: 'x' }) }))],
     ['parameters', text(/^[a-z ]{0,9}[\r\n][a-z ]{0,9}$/).map((value) => ({ engine: postgresql({ work_mem: value }) }))],
-    ['zones', fc.uniqueArray(fc.string(), { minLength: 0, maxLength: 3 }).map((list) => ({ zones: [...list, ...list] }))],
+    ['zones', fc.uniqueArray(fc.string(), { minLength: 0, maxLength: 3 }).map((list) => ({ scheduling: { zones: [...list, ...list] } }))],
     ['max_connections', fc.oneof(not(/^\s*\d*\s*$/), fc.integer({ max: 24 }).map(String)).filter((value) => !/[\r\n\0]/.test(value))
       .map((value) => ({ engine: postgresql({ max_connections: value }) }))],
     ['resources.memory', fc.integer({ min: 0, max: 255 }).map((size) => ({ resources: { memory: Size.mebibytes(size) } }))],

@@ -1,7 +1,7 @@
 import { App, Size } from 'cdk8s';
 import { Shop } from '../../apps/shop/shop';
 import { HostSpread, ImagePullPolicy, PostgresVersion } from '../../lib';
-import { objectsOf } from '../given';
+import { objectsOf, aLenientChart } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from './kubernetes-schema';
 
 const SHOPS = [
@@ -15,6 +15,6 @@ describe.each(SHOPS)('%s', (_, props) => {
   afterAll(() => jest.restoreAllMocks());
 
   test.each(KUBERNETES_MINORS)('is valid for the schema of Kubernetes %s', (minor) => {
-    expect(objectsOf(new Shop(new App(), 'shop', props)).flatMap((object) => schemaErrors(object, minor))).toEqual([]);
+    expect(objectsOf(new Shop(App.of(aLenientChart('empty')), 'shop', props)).flatMap((object) => schemaErrors(object, minor))).toEqual([]);
   });
 });

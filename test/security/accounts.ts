@@ -50,7 +50,7 @@ export function render(chart = aChart()): any[] {
   const folder = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
   new FolderBackup(chart, 'uploads-backup', { folder, backup: snapshots });
   const [before, after] = [[aWebApp(chart, {}, 'new')], [aWebApp(chart, {}, 'old')]];
-  aMigration(chart, { before, after, singleAttempt: true }).connectTo(database);
+  aMigration(chart, { before, after }).connectTo(database);
   const client = aWebApp(chart, {}, 'client');
   PatternDefaults.of(client).acknowledge('api-server-unknown', 'the page describes the default');
   database.endpoint.allowClient('client', 'shop');
@@ -91,10 +91,3 @@ export const accountsIn = (objects: any[]): ServiceAccount[] => objects.filter((
   .filter(({ name, grants }) => grants.length > 0 || name === 'rabbitmq');
 
 export const ACCOUNTS = accountsIn(OBJECTS);
-
-/** Like `render`, for the administrator of a namespace. */
-export function renderForAdmin(): any[] {
-  const chart = aChart();
-  PatternDefaults.of(chart).set({ namespaceAdmin: true });
-  return render(chart);
-}

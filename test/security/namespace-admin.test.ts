@@ -1,8 +1,7 @@
 import { readFileSync } from 'fs';
-import { PatternDefaults } from '../../lib';
 import { adviceOnRights } from '../../lib/cli/missing-rights';
 import { aChart, aDatabase, objectsOf } from '../given';
-import { OBJECTS, accountsIn, renderForAdmin } from './accounts';
+import { OBJECTS, accountsIn } from './accounts';
 
 /** The verbs by `group:resource`, from `kubectl get clusterrole admin` of Kubernetes 1.37 without add-ons. */
 const ADMIN: Record<string, string> = JSON.parse(readFileSync(`${__dirname}/admin-role.json`, 'utf8'));
@@ -15,14 +14,11 @@ const beyondAdmin = (objects: any[]): string[] => [...new Set<string>(objects.fi
     .filter((resource: string) => verbs.some((verb: string) => !isHeld(group, resource, verb)))
     .map((resource: string) => `${metadata.name} ${resource}`))))];
 
-describe('with namespaceAdmin', () => {
-  const pooled = aChart();
-  PatternDefaults.of(pooled).set({ namespaceAdmin: true });
-  const objects = [...renderForAdmin(), ...objectsOf(aDatabase(pooled, { pooler: {} }))];
+describe('for the administrator of a namespace', () => {
+  const objects = [...OBJECTS, ...objectsOf(aDatabase(aChart(), { pooler: {} }))];
 
   test('the ClusterRole admin can grant each Role, but for the custom resource of snapshots', () => {
     expect(beyondAdmin(objects).filter((line) => !line.endsWith(' volumesnapshots'))).toEqual([]);
-    expect(beyondAdmin(OBJECTS)).toContain('mysql-controller statefulsets/status');
   });
 
   test('it can create each object, but for those of operators', () => {
@@ -45,7 +41,6 @@ describe('with namespaceAdmin', () => {
 });
 
 test.each([
-  ['{APIGroups:["apps"], Resources:["statefulsets/status"], ResourceNames:["a"], Verbs:["patch"]}', /namespaceAdmin/],
   ['User "a" cannot patch resource "namespaces" in API group "" in the namespace "a"', /--namespace-only/],
   ['User "a" cannot get resource "priorityclasses" in API group "scheduling.k8s.io"', /--namespace-only/],
   ['User "a" cannot get resource "podmonitors" in API group "monitoring.coreos.com"', /ask the cluster's/],

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App, Chart } from 'cdk8s';
-import { ClaimRetention, Edition, PatternDefaults } from '../../lib';
+import { ClaimRetention, PatternDefaults } from '../../lib';
 
 /** Renders each combination of an engine's props for the simulation: `render.ts ENGINE FOLDER`. */
 type Props = Record<string, unknown>;
@@ -20,7 +20,7 @@ function combinations(axes: Variants['axes']): Props[] {
 function render({ create }: Variants, props: Props, wantFile: string): object {
   const app = new App();
   // the variants include those that cause a warning, such as a single member
-  PatternDefaults.of(app).set({ edition: Edition.V2027, strict: false, separatePrograms: false });
+  PatternDefaults.of(app).set({ strict: false, separatePrograms: false });
   const chart = new Chart(app, 'shop', { namespace: 'shop' });
   const { whenScaled, ...own } = props;
   create(chart, own, whenScaled);

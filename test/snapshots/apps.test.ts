@@ -1,7 +1,7 @@
 import { App, Yaml } from 'cdk8s';
 import { Shop } from '../../apps/shop/shop';
 import { Connection } from '../../lib';
-import { aChart, aMigration, aStatefulApp, aWebApp, objectOf, objectsOf } from '../given';
+import { aChart, aMigration, aStatefulApp, aWebApp, objectOf, objectsOf, withTestData } from '../given';
 import { webApp, yamlOf } from './yaml';
 
 describe('StatelessWebApp with only the required props', () => {
@@ -28,7 +28,7 @@ describe('Migration before a rollout', () => {
 
 describe('shop example', () => {
   // the database has its own snapshot
-  const shop = objectsOf(new Shop(new App(), 'shop')).filter(({ metadata }) => !/^orders|-programs-/.test(metadata.name));
+  const shop = objectsOf(new Shop(withTestData(new App()), 'shop')).filter(({ metadata }) => !/^orders|-programs-/.test(metadata.name));
 
   test('renders these objects in addition to its database', () => {
     expect(yamlOf(shop)).toMatchSnapshot();

@@ -1,7 +1,8 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
   Account, AppSecret, BackupStore, BrokerEngine, DatabaseEngine, Engine, KeyValueEngine, KeyValueStore, MessageBroker,
-  MysqlVersion, PostgresVersion, RabbitmqVersion, RecoveryTarget, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
+  MysqlVersion, PatternDefaults, PostgresVersion, RabbitmqVersion, RecoveryTarget, ReplicatedDatabase, ValkeyPurpose,
+  ValkeyVersion,
 } from '../../lib';
 
 /** The argument from cluster.py, for which this prints the objects of a cluster with one member. */
@@ -15,6 +16,7 @@ interface Request {
 
 function render({ engine, store: { type, props, keys, role }, path, time }: Request): object[] {
   const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
+  PatternDefaults.of(chart).set({ strict: false, separatePrograms: false });
   const ofCloud = (name: string) => type === 'gcs' ? Account.gcp(name) : Account.aws(name);
   const account = role && (role === 'pod-identity' ? Account.eksPodIdentity() : ofCloud(role));
   const access = account ? { account } : { credentials: AppSecret.existing('keys', keys) };

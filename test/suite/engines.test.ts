@@ -49,8 +49,8 @@ describe.each(SAMPLE)('engine of the end-to-end tests: %s', (_name, engine) => {
   });
 });
 
-test('the examples warn only of a broker that has one member by default', () => {
+test('the examples warn only of missing backups, and of a broker that has one member by default', () => {
   const expected = SAMPLE.filter(([name]) => name === 'rabbitmq')
     .map(() => expect.stringMatching(/^warning: \[pipeline\/orders\] it has one member, so it isn't replicated/));
-  expect([...new Set(warn.mock.calls.flat())]).toEqual(expected);
+  expect([...new Set(warn.mock.calls.flat())].filter((line) => !line.includes('missing-backup'))).toEqual(expected);
 });

@@ -22,9 +22,9 @@ describe('the scenario of a library upgrade', () => {
   });
 });
 
-test('each recorded release is in commits.txt', () => {
+test('only the last release of commits.txt is recorded', () => {
   const released = join(__dirname, '../released');
   const folders = readdirSync(released).filter((name) => existsSync(join(released, name, 'assembly.json.br')));
 
-  expect([...RELEASES].sort()).toEqual(folders.sort());
+  expect(folders).toEqual([NEWEST]);
 });

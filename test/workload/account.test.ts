@@ -1,7 +1,7 @@
 import { App, Chart } from 'cdk8s';
-import { Account, Right, StatelessWebAppProps } from '../../lib';
+import { Account, Connection, Right, StatelessWebAppProps } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
-import { aChart, aScheduledJob, aWebApp, objectOf, objectsOf } from '../given';
+import { aLenientChart, aScheduledJob, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const ROLE = 'arn:aws:iam::123456789012:role/shop/api';
@@ -10,8 +10,10 @@ const CLIENT_ID = '6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b';
 const untyped = (value: unknown): any => value;
 
 const withAccount = (account: Account, props: Partial<StatelessWebAppProps> = {}): Chart => {
-  const chart = aChart();
+  const chart = aLenientChart();
   aWebApp(chart, { account, ...props });
+  // these tests leave out the token service
+  warningsOf(() => objectsOf(chart));
   return chart;
 };
 const annotationsOf = (chart: Chart) => objectOf(chart, 'ServiceAccount', 'api').metadata.annotations;
@@ -55,7 +57,8 @@ describe('cloud identities', () => {
   });
 
   test('work for jobs', () => {
-    const job = aScheduledJob(aChart(), { account: Account.azure(CLIENT_ID) });
+    const job = aScheduledJob(aLenientChart(), { account: Account.azure(CLIENT_ID) });
+    job.connectTo(Connection.external({ host: '192.0.2.1', ports: [443] }));
     expect(objectOf(job, 'CronJob', 'report').spec.jobTemplate.spec.template.metadata.labels['azure.workload.identity/use']).toBe('true');
   });
 });

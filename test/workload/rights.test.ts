@@ -1,7 +1,7 @@
 import { Account, Right } from '../../lib';
-import { aChart, aWebApp, objectOf, warningsOf } from '../given';
+import { aLenientChart, aWebApp, objectOf, warningsOf } from '../given';
 
-const ruleOf = (right: Right) => objectOf(aWebApp(aChart(), { account: Account.withRights([right]) }), 'Role', 'api').rules[0];
+const ruleOf = (right: Right) => objectOf(aWebApp(aLenientChart(), { account: Account.withRights([right]) }), 'Role', 'api').rules[0];
 const reason = 'intended';
 
 describe('a right with names', () => {

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { BackupStore, FolderBackup, PersistentFolder, ScalingTrigger } from '../../lib';
 import { longestInterval } from '../../lib/backup';
 import { aStore } from '../backup/given';
-import { aChart, aDatabase, aScheduledJob, aWorker, objectOf, objectsOf, printed, warningsOf } from '../given';
+import { aChart, aLenientChart, aDatabase, aScheduledJob, aWorker, objectOf, objectsOf, warningsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
 import { runs, sampleOf } from '../sweep';
 
@@ -70,13 +70,12 @@ describe('a schedule that Kubernetes accepts', () => {
   });
 
   test.each([['@daily', 'America/Santiago'], ['30 2 ? * SUN', 'Europe/Berlin']])('%j is skipped once a year in %s', (schedule, timeZone) => {
-    expect(warningsOf(() => objectsOf(aScheduledJob(aChart(), { schedule, timeZone })))).toEqual([expect.stringContaining('is skipped on')]);
+    expect(warningsOf(() => objectsOf(aScheduledJob(aLenientChart(), { schedule, timeZone })))).toEqual([expect.stringContaining('is skipped on')]);
   });
 
-  test.each(['0 0 31 2 *', '0 0 30 feb ?'])('%j is never due, and causes a warning', (schedule) => {
-    expect(warningsOf(() => objectsOf(aScheduledJob(aChart(), { schedule })))).toEqual([printed(
-      `[shop/report] schedule names a day that none of its months has, got '${schedule}': it is never due, so correct the day or the month`,
-      'schedule-never-due')]);
+  test.each(['0 0 31 2 *', '0 0 30 feb ?'])('%j is never due, and is rejected', (schedule) => {
+    expect(() => aScheduledJob(aChart(), { schedule })).toThrow(
+      `[shop/report] schedule names a day that none of its months has, got '${schedule}': it is never due`);
   });
 });
 

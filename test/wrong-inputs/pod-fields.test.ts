@@ -3,7 +3,7 @@ import {
   AppProtocol, DnsPolicy, FileSource, Health, Port, Probe, ResourceField, Rollout, ScalingTrigger, Variable, VerticalUpdateMode, Volume,
 } from '../../lib';
 import { aDatabase, aMigration, aOneOffJob } from '../given';
-import { app, testRejected, testWarned, untyped } from './table';
+import { app, testRejected, untyped } from './table';
 
 testRejected('fields of pods and workloads', [
   ['a successThreshold for liveness', app({ health: Health.of({ liveness: Probe.tcp({ successThreshold: 2 }) }) }),
@@ -46,7 +46,7 @@ testRejected('fields of pods and workloads', [
     '[shop/api] parallelism is 2, but a migration must not run twice at the same time: leave it out, or use OneOffJob'],
 ]);
 
-testWarned('probes that need a server without TLS', 'grpc-probe-with-tls', [
+testRejected('probes that need a server without TLS', [
   ['a gRPC probe on a port with TLS', app({ health: Health.grpc(), service: { appProtocol: AppProtocol.HTTPS } }),
     '[shop/api] readiness probe uses gRPC on port 8080, which has TLS, but the gRPC probe of Kubernetes has none: probe a port without TLS, or use Health.tcp() or Health.exec()'],
   ['a gRPC probe of a sidecar with TLS', app({ sidecars: [{ name: 'a', ports: [Port.https('a', 81)], startup: Probe.grpc() }] }),

@@ -44,7 +44,7 @@ testRejected('invalid parameters and versions', [
     '[shop/orders] maximumReplicaLag must be a Size such as Size.gibibytes(1), got \'64MB\''],
   ['a maximum replica lag that is too low', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, maximumReplicaLag: Size.kibibytes(0) }) }),
     '[shop/orders] maximumReplicaLag must be more than 0, got 0Ki'],
-  ['an invalid TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.selfMade() }) }),
+  ['an invalid TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.selfSigned() }) }),
     '[shop/orders] tls is ServerTls.selfSigned(), and PostgreSQL can\'t create certificates: use ServerTls.certManager() or fromSecret(), or leave it out'],
   ['a Secret name as TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: untyped('orders-tls') }) }),
     '[shop/orders] tls must be made by ServerTls.fromSecret(), got \'orders-tls\''],
@@ -65,8 +65,6 @@ testRejected('invalid parameter values', [
 ]);
 
 testWarned('parameters with which a member still runs', 'postgresql-invalid-parameter', [
-  ['TLS parameters without tls', parameters({ ssl: 'on' }), '[shop/orders] parameters: ssl follows from tls, got \'on\': leave it out'],
-  ['a result of initdb', parameters({ lc_collate: 'C' }), '[shop/orders] parameters: lc_collate is set at bootstrap by initdb.locale, got \'C\': leave it out'],
   ['an invalid size', parameters({ wal_keep_size: 'lots' }), '[shop/orders] parameters: wal_keep_size must be a size of at least 16MB, got \'lots\': use one such as \'1GB\''],
   ['an octal number', parameters({ work_mem: '0100' }), '[shop/orders] parameters: work_mem begins with a zero, so that PostgreSQL takes it for octal, got \'0100\': leave the zero out'],
   ['too few WAL senders for 7 members', parameters({ max_wal_senders: '3' }, { members: 7 }), '[shop/orders] parameters: max_wal_senders must be at least 8, got 3: 7 members need 6 streams, and a base backup 2 more'],
@@ -81,4 +79,9 @@ testWarned('parameters with which a member still runs', 'postgresql-invalid-para
     '[shop/orders] parameters: PostgreSQL 17 has no parameter old_snapshot_threshold, which requires 16 or older: leave it out'],
   ['a range of a newer version', parameters({ io_combine_limit: '64' }), '[shop/orders] parameters: io_combine_limit must be a number from 1 to 32 in 8kB, got \'64\': use a number in this range'],
   ['a switch that is neither', parameters({ autovacuum: 'maybe' }), '[shop/orders] parameters: autovacuum must be on or off, got \'maybe\': use one of these'],
+]);
+
+testRejected('parameters that follow from other props', [
+  ['TLS parameters without tls', parameters({ ssl: 'on' }), '[shop/orders] parameters: ssl follows from tls, got \'on\': leave it out'],
+  ['a result of initdb', parameters({ lc_collate: 'C' }), '[shop/orders] parameters: lc_collate is set at bootstrap by initdb.locale, got \'C\': leave it out'],
 ]);

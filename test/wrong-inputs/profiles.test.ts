@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectsOf, rabbitmq } from '../given';
 import { aChartOn } from '../defaults/profiles/given';
-import { attributes, testRejected, testWarned, untyped } from './table';
+import { attributes, testRejected, untyped } from './table';
 
 const facts = (given: ClusterProfileProps) => () => aChartOn(given);
 const on = (cluster: ClusterProfile | ClusterProfileProps, build: (chart: Chart) => unknown) => () => build(aChartOn(cluster));
@@ -26,8 +26,8 @@ testRejected('in a cluster profile', [
 ]);
 
 testRejected('on a cluster that can\'t run it', [
-  ['a database without a class', on(ClusterProfile.eks(), aDatabase), `[shop/orders] ${NO_CLASS}`],
-  ['a StatefulApp without a class', on(ClusterProfile.eksAutoMode(), aStatefulApp), `[shop/queue] ${NO_CLASS}`],
+  ['a database without a class', on({ storage: { hasDefaultClass: false } }, aDatabase), `[shop/orders] ${NO_CLASS}`],
+  ['a StatefulApp without a class', on({ storage: { hasDefaultClass: false } }, aStatefulApp), `[shop/queue] ${NO_CLASS}`],
   ['a shared folder', on(ClusterProfile.k3s(), (chart) => new PersistentFolder(chart, 'files', { size, shared: true })),
     '[shop/files] the default StorageClass doesn\'t support ReadWriteMany, so the claim would stay Pending: set storageClass to a file store, or storage.defaultReadWriteMany in the cluster profile'],
   ['a class of another cloud', on(ClusterProfile.gke(), attributes(undefined, StorageClass.awsEbs())),
@@ -62,7 +62,7 @@ describe('the synthesis fails', () => {
   });
 });
 
-testWarned('unknown facts', 'unknown-prop', [
+testRejected('unknown facts', [
   ['a misspelt fact', (chart) => PatternDefaults.of(chart).set({ cluster: ClusterProfile.eks().withFacts(untyped({ userId: 'assigned' })) }),
-    '[shop] PatternDefaults.cluster: unknown prop \'userId\' is ignored: did you mean \'userIds\'?'],
+    '[shop] PatternDefaults.cluster: unknown prop \'userId\': did you mean \'userIds\'?'],
 ]);

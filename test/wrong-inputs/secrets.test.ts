@@ -1,5 +1,5 @@
 import { Health, Probe } from '../../lib';
-import { Row, app, testRejected, testWarned } from './table';
+import { Row, app, testRejected } from './table';
 
 const SECRET = 'would be readable in the YAML: use connectTo, Variable.secret() or FileSource.secret(); if it isn\'t a secret, add it to noSecrets';
 
@@ -32,6 +32,6 @@ testRejected('secrets in plain text', [
   ['an unused exemption', app({ noSecrets: { A_TOKEN: 'a word' } }), '[shop/api] noSecrets: nothing called \'A_TOKEN\' looks like a secret: leave it out'],
 ]);
 
-testWarned('variables that Kubernetes does not expand', 'variable-cycle', [
+testRejected('variables that Kubernetes does not expand', [
   ['variables in a cycle', app({ env: { A: '$(B)', B: '$(A)' } }), '[shop/api] the variables A and B refer to each other, so none can be expanded: leave one of the references out'],
 ]);

@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import { Expose, IngressController, IngressExposure, ReplicatedDatabaseProps, StatelessWebAppProps, StorageClass, Tls } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectsOf, printed, warningsOf } from '../given';
+import { aChart, aDatabase, aLenientChart, aWebApp, objectsOf, printed, warningsOf } from '../given';
 
 /** An invalid input with its complete error message. */
 export type Row = [what: string, build: (chart: Chart) => unknown, error: string];
@@ -18,7 +18,7 @@ export function testRejected(subject: string, rows: Row[]): void {
 export function testWarned(subject: string, id: string, rows: Row[]): void {
   describe(subject, () => {
     test.each(rows)('%s is rendered with a warning', (_, build, message) => {
-      const chart = aChart();
+      const chart = aLenientChart();
       build(chart);
 
       expect(warningsOf(() => objectsOf(chart))).toContainEqual(printed(message, id));

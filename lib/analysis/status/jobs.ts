@@ -1,5 +1,5 @@
-import { KubeObject, containersOf } from '../objects';
-import { AWAIT_SERVERS, componentOf } from '../updates';
+import { KubeObject } from '../objects';
+import { componentOf } from '../updates';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';
@@ -35,7 +35,7 @@ export function diagnoseJob(view: ClusterView, job: KubeObject): Diagnosis[] {
   if (hasFailed(job)) {
     return [failure(view, job, found[0])];
   }
-  const isSingle = containersOf(job.spec.template?.spec).some(({ name }) => name === AWAIT_SERVERS);
+  const isSingle = job.spec.podFailurePolicy?.rules.some(({ onExitCodes }: any) => onExitCodes?.operator === 'NotIn');
   const failures = isSingle ? 'pods have ended before the command' : 'attempts have failed';
   const retries = job.status?.failed ? `, after ${job.status.failed} of ${job.spec.backoffLimit + 1} ${failures}` : '';
   const running = waiting('job-running', `the Job ${job.metadata.name} is ${job.spec.suspend ? 'suspended' : 'running'}${retries}`);

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'util';
 import { KubeObject, podTemplateOf } from '../objects';
-import { podWithoutEdition } from './edition-defaults';
+import { podWithoutDefaults } from './job-pod';
 
 const OF_JOB = ['completions', 'completionMode', 'suspend', 'ttlSecondsAfterFinished'];
 const OF_POD = ['annotations', 'volumes', 'serviceAccountName'];
@@ -8,7 +8,7 @@ const OF_CONTAINER = ['name', 'image', 'command', 'args', 'workingDir', 'env', '
 
 /**
  * Whether two Jobs have the same images, commands, variables, files and connections. Their deadlines, retries,
- * resources and scheduling may differ, and so may the defaults of an edition.
+ * resources and scheduling may differ, and so may their runtime defaults.
  */
 export function doSameWork(one: KubeObject, other: KubeObject): boolean {
   return isDeepStrictEqual(workOf(one), workOf(other));
@@ -16,7 +16,7 @@ export function doSameWork(one: KubeObject, other: KubeObject): boolean {
 
 function workOf(job: KubeObject): unknown[] {
   const valuesOf = (fields: string[], object: any): unknown[] => fields.map((field) => object[field]);
-  const pod = podWithoutEdition(job);
+  const pod = podWithoutDefaults(job);
   return [
     podTemplateOf(job)?.metadata?.labels,
     valuesOf(OF_JOB, job.spec),

@@ -15,7 +15,7 @@ export const FIRST_DATABASE = 'cdk8s-patterns/first-database';
 export const DECLARED_SECRETS = 'cdk8s-patterns/secret-keys';
 /** The init container in which a `Migration` with `after` waits. */
 export const AWAIT_ROLLOUT = 'await-rollout';
-/** The init container in which a `Migration` with `singleAttempt` waits. */
+/** The init container in which a `Migration` waits. */
 export const AWAIT_SERVERS = 'await-servers';
 /** The container that opens the gate after a `Migration` with `before`. */
 export const RECORD_MIGRATION = 'record-migration';

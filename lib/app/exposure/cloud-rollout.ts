@@ -15,19 +15,25 @@ export interface Draining {
 /** The load balancers that connect to pods directly. */
 export type Cloud = 'aws' | 'gke';
 
-/** The times of each cloud. */
-export type CloudDraining = { readonly [cloud in Cloud]: Draining };
+/**
+ * @see https://docs.aws.amazon.com/eks/latest/best-practices/load-balancing.html
+ * @see https://cloud.google.com/kubernetes-engine/docs/troubleshooting/load-balancing
+ */
+const DRAINING: { readonly [cloud in Cloud]: Draining } = {
+  aws: { sleepSeconds: 40 },
+  gke: { sleepSeconds: 120, timeoutSeconds: 60 },
+};
 
 /** Raises the `preStop` sleep of the pods that a policy selects. It is missing if they keep their own. */
 export const DELAY_STOP = new Slot<(seconds: number) => void>('delay-stop');
 
-/** Lets terminating pods serve until the load balancer has removed them, if the defaults have a time for that. */
-export function useDraining(scope: Construct, pods: NetworkPolicy, cloud: Cloud): Draining | undefined {
-  const draining = Defaults.valueFor<CloudDraining>(scope, 'draining')?.[cloud];
+/** Lets terminating pods serve until the load balancer has removed them. */
+export function useDraining(scope: Construct, pods: NetworkPolicy, cloud: Cloud): Draining {
+  const draining = DRAINING[cloud];
   const delayStop = DELAY_STOP.get(pods);
-  if (draining && delayStop) {
+  if (delayStop) {
     delayStop(draining.sleepSeconds);
-    Defaults.noteUse(scope, 'draining', 'lifecycle.preStopSleep', `${draining.sleepSeconds} s`);
+    Defaults.noteChoice(scope, 'lifecycle.preStopSleep', `${draining.sleepSeconds} s`);
   }
   return draining;
 }
@@ -38,9 +44,6 @@ export function useDraining(scope: Construct, pods: NetworkPolicy, cloud: Cloud)
  * @see https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/deploy/pod_readiness_gate/
  */
 export function useReadinessGate(scope: Construct): void {
-  if (!Defaults.valueFor(scope, 'readinessGate')) {
-    return;
-  }
   const isAutoMode = LOAD_BALANCER_CONTROLLER.of(scope) === LoadBalancerController.AWS_AUTO_MODE;
   const label = `${isAutoMode ? 'eks.amazonaws.com' : 'elbv2.k8s.aws'}/pod-readiness-gate-inject`;
   const chart = Chart.of(scope);
@@ -51,7 +54,7 @@ export function useReadinessGate(scope: Construct): void {
       + `the app, or run kubectl label namespace ${chart.namespace ?? 'NAME'} ${label}=enabled`));
   } else if (metadata.getLabel(label) === undefined) {
     metadata.addLabel(label, 'enabled');
-    Defaults.noteUse(scope, 'readinessGate', `the namespace's label ${label}`, 'enabled');
+    Defaults.noteChoice(scope, `the namespace's label ${label}`, 'enabled');
   }
 }
 

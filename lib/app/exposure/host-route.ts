@@ -51,7 +51,7 @@ export class HostRoute extends Route {
     this.backend.check.should((given.listener ?? tls) !== undefined, 'route-on-all-listeners',
       `expose: without listener, ${host} is also served by the listeners of the Gateway that have no TLS: `
       + 'name its HTTPS listener, as in listener: \'https\'');
-    this.backend.check.should(tls === undefined || this.dialect !== TRAEFIK_GATEWAY, 'listener-set-unsupported',
+    this.backend.check.that(tls === undefined || this.dialect !== TRAEFIK_GATEWAY,
       'expose: Traefik 3.7 ignores the ListenerSet of listenerTls, so the route isn\'t served: use an Ingress, or a listener of the Gateway');
   }
 

@@ -48,7 +48,7 @@ export interface IngressExposure extends HttpRouting {
   /**
    * What happens to requests without TLS, if the Ingress has a certificate.
    *
-   * @default - they are redirected to HTTPS; GKE's internal load balancer, and Traefik without an edition, don't serve them
+   * @default - they are redirected to HTTPS; GKE's internal load balancer doesn't serve them
    */
   readonly plainHttp?: PlainHttp;
 

@@ -48,14 +48,6 @@ export interface ServiceOptions {
   readonly sessionAffinityTimeout?: Duration;
 
   /**
-   * The previous name of `sessionAffinityTimeout`.
-   *
-   * @default - see `sessionAffinityTimeout`
-   * @deprecated use `sessionAffinityTimeout`
-   */
-  readonly stickyFor?: Duration;
-
-  /**
    * Whether to add a headless Service (`clusterIP: None`), `<name>-pods`, whose name resolves to the addresses of all ready pods: for client-side
    * load balancing, as with gRPC.
    *

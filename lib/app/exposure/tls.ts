@@ -130,7 +130,7 @@ export class Tls {
     const issuer = ISSUERS.find((annotation) => annotations[annotation] !== undefined);
     const isOwn = this.kind === 'issuer' && issuer === CLUSTER_ISSUER && annotations[issuer] === this.name;
     if (issuer !== undefined && this.kind !== 'secret' && !isOwn) {
-      check.warn('issuer-annotation-conflict',
+      throw check.error(
         `expose: the annotation ${issuer} contradicts tls, got '${annotations[issuer]}': use Tls.certManager(), or Tls.fromSecret() with the Secret that cert-manager creates`);
     }
   }

@@ -1,7 +1,7 @@
 import { ApiObject, Lazy } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { podTemplateOf, selects } from '../../analysis/objects';
-import { atSynthesis, warn, warnNow } from '../../core';
+import { atSynthesis, warn, rejectNow } from '../../core';
 import { annotateLate, fieldsOf, isInTree } from '../../core/manifest';
 import { PersistentFolder } from '../../pod/storage';
 import type { JobWorkload } from '../../workload';
@@ -40,7 +40,7 @@ export class ArgoWaves implements OrderingStrategy {
       'with Ordering.argoCd(), a sync waits without a limit for a database or a migration that can\'t start, and '
       + 'Argo CD never applies the correction: leave ordering out with your next version, or set '
       + 'controller.sync.timeout.seconds in Argo CD (docs/how-to/argo-cd.md)');
-    atSynthesis(construct, () => warnOfEarlyJobs(this.migration));
+    atSynthesis(construct, () => checkEarlyJobs(this.migration));
     annotateLate(construct, (object, manifest) => {
       const wave = manifest.metadata?.annotations?.[WAVE] === undefined ? lateWave(object, manifest) : undefined;
       return wave !== undefined && isInTree(construct) ? { [WAVE]: String(wave) } : undefined;
@@ -49,7 +49,7 @@ export class ArgoWaves implements OrderingStrategy {
 }
 
 /** A sync waits for a Job in wave 0, which can't succeed before the app that it calls exists. */
-function warnOfEarlyJobs({ construct, before }: OrderedMigration): void {
+function checkEarlyJobs({ construct, before }: OrderedMigration): void {
   const jobs = construct.node.root.node.findAll().filter((node): node is OneOffJob =>
     node instanceof OneOffJob && node.job.toJson().metadata.annotations?.[WAVE] === undefined);
   for (const job of jobs) {
@@ -58,7 +58,7 @@ function warnOfEarlyJobs({ construct, before }: OrderedMigration): void {
       !namespaceSelector && Object.keys(podSelector?.matchLabels ?? {}).length > 0
       && selects(podSelector, podTemplateOf(object.toJson())?.metadata?.labels)));
     if (called !== undefined) {
-      warnNow(job, 'argo-order-deadlock',
+      rejectNow(job,
         `it connects to ${called.construct.node.path}, which Argo CD creates only after this Job has succeeded: `
         + `add the Job to before of ${construct.node.path}`);
     }

@@ -1,5 +1,5 @@
 import { Chart } from 'cdk8s';
-import { warn, warnNow } from '../../core';
+import { rejectNow } from '../../core';
 import { markAppliedByFlux } from '../../core/manifest';
 import type { IConnectable } from '../../pod/network';
 import type { JobWorkload } from '../../workload';
@@ -21,7 +21,7 @@ export class FluxKustomizations implements OrderingStrategy {
     [this.migration, ...before, ...after].forEach((one) => markAppliedByFlux(Chart.of(one.construct)));
     forEachPrerequisite(job, ({ kind, name, source }) => {
       if (before.some((other) => Chart.of(other.construct) === Chart.of(source))) {
-        warnNow(construct, 'flux-order-deadlock',
+        rejectNow(construct,
           `it needs the ${kind} '${name}' of ${source.node.path}, which Flux applies after the migration, so the first installation never ends: `
           + 'create it in the chart of the migration, or use Ordering.gate()');
       }
@@ -29,11 +29,11 @@ export class FluxKustomizations implements OrderingStrategy {
   }
 
   public connect(target: IConnectable): void {
-    const { construct, before } = this.migration;
+    const { check, before } = this.migration;
     const pods = podsOf(this.migration, target);
     const waiting = before.find((other) => pods !== undefined && Chart.of(pods.policy) === Chart.of(other.construct));
     if (waiting !== undefined) {
-      warn(construct, 'flux-order-deadlock',
+      throw check.error(
         `connectTo('${pods!.name}'): it is in the chart of ${waiting.construct.node.path}, which Flux applies after the migration, `
         + 'so the first installation never ends: put it into a chart of its own');
     }

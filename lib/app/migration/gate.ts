@@ -26,6 +26,10 @@ export class Gate implements OrderingStrategy {
       const there = Chart.of(other.construct).namespace;
       check.that(here === there, `${other.prop} is in the namespace ${quote(there)}, and the migration in ${quote(here)}: a gate works only within a namespace, so put both in the same one`);
     }
+    // the gate names the migration's Job in the template, and so in the name, of the job that waits
+    check.each(before, ({ prop, keepsTemplate }) => check.that(!keepsTemplate,
+      `${prop} is a OneOffJob, which would run again whenever the migration does, also after an update of the library: `
+      + 'if it has finished, remove it from the program. Otherwise use a BootstrapJob, or set its rerunOnUpgrade'));
   }
 
   public adapt(pods: ProgramPodProps): ProgramPodProps {
@@ -49,7 +53,7 @@ export class Gate implements OrderingStrategy {
     emitFiles(construct, 'Tools', toolsName(job.name), workload.labels, withImports(this.files(job.name)));
     pod.addVolume({ name: 'tools', configMap: { name: toolsName(job.name) } });
     pod.addVolume({ name: 'api-token', projected: { sources: tokenSources(), defaultMode: 0o440 } });
-    networkPolicy._allowApiServer(true);
+    networkPolicy._allowApiServer();
     if (before.length > 0) {
       Names.of(construct).claim(construct, { kind: 'core/ConfigMap', name: configMap, creator: 'a Job creates' });
     }

@@ -1,18 +1,18 @@
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { RunOnceProps, createJob, resolveJob, warnOfKeepFor } from '..';
+import { JobProps, ServerWait, createJob, resolveJob, warnOfKeepFor } from '..';
 import { Check, Defaults, checkScope, quote, warn } from '../../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../../pod/network';
-import { IWorkload, JobWorkload, ProgramPodProps, fixedPythonImage, orderedOf } from '../../workload';
+import { IWorkload, JobWorkload, ProgramPodProps, orderedOf, pythonOf } from '../../workload';
 import { Gate } from './gate';
 import type { OrderedMigration, OrderingStrategy, RelatedWorkload } from './ordering-strategy';
 import { Ordering } from './ordering';
 import { warnOfOtherVersion } from './other-version';
 import { RolloutOrder } from './rollout-order';
-import { SingleAttempt } from './single-attempt';
+import { withSingleAttempt } from './single-attempt';
 
 /** Props of a `Migration`. */
-export interface MigrationProps extends RunOnceProps {
+export interface MigrationProps extends JobProps {
   /**
    * The web apps, workers and jobs whose new version starts only after the migration has succeeded. Their old version continues to serve during the
    * migration and after a failure, so it must work with the migrated schema.
@@ -36,39 +36,24 @@ export interface MigrationProps extends RunOnceProps {
   readonly ordering?: Ordering;
 
   /**
-   * Whether the command runs at most once, so that its first failure fails the Job. An init container first waits until
-   * the connected databases are ready, and `retries` counts only the pods that end before the command has started.
-   *
-   * @default false
-   * @see https://kubernetes.io/docs/concepts/workloads/controllers/job/#pod-failure-policy
-   */
-  readonly singleAttempt?: boolean;
-
-  /**
-   * The image of the containers that record the migration and wait for rollouts and servers, with Python 3.9 or newer as `python3`. Only
-   * `Ordering.gate()` and `singleAttempt` use it.
+   * The image of the containers that record the migration and wait for rollouts and servers, with Python 3.9 or newer as `python3`.
    *
    * @default - the official Python image
    */
   readonly toolsImage?: string;
 }
 
-/** More than ten minutes with the back-off of a Job, so that a new database has time to start. */
-const RETRIES = 6;
-/** Releases up to 0.4.0 gave this number to `retries: undefined`. It remains in the digest, or the Job would run again. */
-const RETRIES_IN_NAME = 3;
-
 /**
  * A database or schema migration: a Job that runs once for each version, before or after the rollout of other workloads. If it fails, their old
  * version continues to serve.
  *
  *     const migrate = new Migration(chart, 'migrate', {
- *       image: 'ghcr.io/acme/api:1.4.2', command: ['api', 'migrate'], singleAttempt: true, before: [api],
+ *       image: 'ghcr.io/acme/api:1.4.2', command: ['api', 'migrate'], before: [api],
  *     });
  *     migrate.connectTo(orders);
  *
- * As with `OneOffJob`, it runs again when its image, variables or files change, or a connection is added. Without `singleAttempt`, a command
- * that fails is retried six times.
+ * It runs again when its image, variables, files or connections change, and can with an update of the library. It waits until its
+ * databases are ready, and repeats a command that has started only with `retries`.
  */
 export class Migration extends Construct implements IWorkload {
   /** The Job. Its name gets a digest at synthesis. It is the default child, which `ApiObject.of(migration)` returns. */
@@ -80,21 +65,19 @@ export class Migration extends Construct implements IWorkload {
 
   private readonly workload: JobWorkload;
   private readonly strategy: OrderingStrategy;
-  private readonly attempt?: SingleAttempt;
+  private readonly wait: ServerWait;
 
   public constructor(scope: Construct, id: string, given: MigrationProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { before = [], after = [], ordering: own, singleAttempt = false, toolsImage = fixedPythonImage(this), ...run } =
+    const { before = [], after = [], ordering: own, toolsImage = pythonOf(this).image, ...run } =
       check.constructProps(given, 'MigrationProps', new.target !== Migration);
     const { ordering } = Defaults.of(this).resolve('', { ordering: own }, { ordering: Ordering.gate() }, 'ordering');
-    const keepsName = singleAttempt !== true && 'retries' in given && given.retries === undefined;
     const [job, successors, predecessors] = check.all(
-      () => resolveJob(this, id, { ...run, retries: run.retries === undefined ? (keepsName ? RETRIES_IN_NAME : RETRIES) : run.retries }, 'Job'),
+      () => resolveJob(this, id, run),
       () => relatedWorkloads(check, 'before', before),
       () => relatedWorkloads(check, 'after', after),
       () => Ordering._check(check, 'ordering', ordering),
-      () => check.boolean('singleAttempt', singleAttempt),
       () => check.image('toolsImage', toolsImage),
       () => check.that(typeof run.completions !== 'number' || run.completions <= 1,
         () => `completions is ${run.completions}, but a migration is complete when one pod has succeeded: leave it out, or use OneOffJob`),
@@ -105,11 +88,11 @@ export class Migration extends Construct implements IWorkload {
     checkOrder(migration);
     warnOfKeepFor(check, run, ordering);
     this.strategy = ordering._strategyFor(migration);
-    this.attempt = singleAttempt ? new SingleAttempt(migration) : undefined;
+    this.wait = new ServerWait(this, toolsImage);
     const isRecorded = this.strategy instanceof Gate && successors.length > 0;
-    this.workload = createJob(this, { ...job, run: this.attempt?.limit(job.run, job.program.name, isRecorded) ?? job.run },
-      { adapt: (pods) => this.adapt(pods), afterPatches: keepsName ? withDefaultRetries : undefined });
-    this.attempt?.apply(this.workload);
+    const limits = job.run.retries > 0 ? job.run : withSingleAttempt(job.run, job.program.name, isRecorded);
+    this.workload = createJob(this, { ...job, run: limits }, { adapt: (pods) => this.adapt(pods) });
+    this.wait.apply(this.workload);
     this.strategy.apply(this.workload);
     warnOfOtherVersion(migration, run.image);
     this.job = this.workload.job;
@@ -126,7 +109,7 @@ export class Migration extends Construct implements IWorkload {
    */
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.workload.connectTo(target, options);
-    this.attempt?.connect(this.workload, target);
+    this.wait.connect(this.workload, target);
     this.strategy.connect?.(target);
     const check = new Check(this);
     check.should(!target.endpoint._resolve(check, this).facts?.poolsTransactions, 'migration-through-pooler',
@@ -135,7 +118,7 @@ export class Migration extends Construct implements IWorkload {
   }
 
   private adapt(given: ProgramPodProps): ProgramPodProps {
-    const pods = this.attempt?.adapt(given) ?? given;
+    const pods = this.wait.adapt(given);
     return this.strategy.adapt?.(pods) ?? pods;
   }
 
@@ -145,11 +128,6 @@ export class Migration extends Construct implements IWorkload {
     const error = 'the migration has no connection and no volume, so it has nothing to migrate: call connectTo';
     this.node.addValidation({ validate: () => hasVolumes || this.networkPolicy._egressCount > own ? [] : [error] });
   }
-}
-
-/** Called when the Job has its name. Kubernetes lets `backoffLimit` change. */
-function withDefaultRetries(job: any): any {
-  return job.spec?.backoffLimit === RETRIES_IN_NAME ? { ...job, spec: { ...job.spec, backoffLimit: RETRIES } } : job;
 }
 
 function relatedWorkloads(check: Check, list: string, workloads: IWorkload[]): RelatedWorkload[] {

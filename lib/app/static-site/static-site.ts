@@ -209,14 +209,6 @@ export interface StaticSiteProps {
   readonly imagePull?: ImagePull;
 
   /**
-   * How the kubelet pulls images.
-   *
-   * @default - see `imagePull`
-   * @deprecated use `imagePull`
-   */
-  readonly pull?: ImagePull;
-
-  /**
    * Additional labels and pod annotations.
    *
    * @default - the recommended labels
@@ -225,11 +217,6 @@ export interface StaticSiteProps {
 }
 
 const FOLDER = '/usr/share/nginx/html';
-/** Props of a web app that a site doesn't declare, but that had an effect in a release. */
-const PASSED_ON = [
-  'account', 'adopt', 'config', 'dns', 'env', 'init', 'lifecycle', 'metrics', 'ports', 'service', 'sidecars',
-  'variables', 'volumes',
-];
 const SITE: ContainerKind = { kind: 'sites', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(64), isCpuChosen: true };
 
 /**
@@ -243,11 +230,8 @@ const SITE: ContainerKind = { kind: 'sites', cpu: '20m', cpuLimit: '500m', memor
 export class StaticSite extends StatelessWebApp {
   public constructor(scope: Construct, id: string, props: StaticSiteProps) {
     super(scope, id, webApp(scope, id, props, new.target !== StaticSite));
-    const [check, isSubclass] = [new Check(this), new.target !== StaticSite];
-    const [own, passed] = splitProps(props, isSubclass);
-    Object.keys(passed).forEach((prop) => check.warn('unknown-prop',
-      `unknown prop '${prop}' is passed on to the web app of the site: use StatelessWebApp, or a patch`));
-    checkExposedPaths(check, check.constructProps(own, 'StaticSiteProps', isSubclass));
+    const check = new Check(this);
+    checkExposedPaths(check, check.constructProps(props, 'StaticSiteProps', new.target !== StaticSite));
     IP_FAMILIES.note(this, 'listen', IP_FAMILIES.of(this));
   }
 
@@ -259,16 +243,6 @@ export class StaticSite extends StatelessWebApp {
   }
 }
 
-/** Separates the props that belong to a web app. Those of a subclass may have the same names, and remain. */
-function splitProps(given: StaticSiteProps, isSubclass: boolean): [own: StaticSiteProps, passed: object] {
-  const names = isSubclass || !isPlain(given) ? []
-    : PASSED_ON.filter((prop) => attempt(() => (given as any)[prop]).ifValid !== undefined);
-  return names.length === 0 ? [given, {}] : [
-    { ...given, ...Object.fromEntries(names.map((prop) => [prop, undefined])) },
-    Object.fromEntries(names.map((prop) => [prop, (given as any)[prop]])),
-  ];
-}
-
 /** The checks before the construct exists. Its constructor repeats those that warn. */
 class EarlyCheck extends Check {
   public override warn(): void {}
@@ -278,8 +252,7 @@ class EarlyCheck extends Check {
 function webApp(scope: Construct, id: string, given: StaticSiteProps, isSubclass: boolean): StatelessWebAppProps {
   const { path } = checkScope(scope, id).node;
   const check = new EarlyCheck({ node: { path: path === '' ? id : `${path}/${id}` } });
-  const [own, passed] = splitProps(given, isSubclass);
-  const props = check.constructProps(own, 'StaticSiteProps', isSubclass);
+  const props = check.constructProps(given, 'StaticSiteProps', isSubclass);
   const {
     folder = FOLDER, basePath = '/', singlePage = false, cleanUrls = false, accessLog = false, notFoundPage, cacheForever = [], headers = {}, pathHeaders = {},
     contentTypes = {}, redirects = {}, files = {}, sessionAffinityTimeout, ...app
@@ -289,7 +262,6 @@ function webApp(scope: Construct, id: string, given: StaticSiteProps, isSubclass
     command: ['nginx', '-e', 'stderr', '-c', NGINX_CONFIGURATION, '-g', 'daemon off;'],
     port: NGINX_PORT,
     service: { sessionAffinityTimeout },
-    ...passed,
     health: Health.http(READY_PATH, LIVE_PATH),
   };
   const configuration = attempt(() => nginxFiles(check, {

@@ -13,6 +13,7 @@ import { withAnnotations } from './object-annotations';
 import { CHANGES, isPatched } from './patch';
 import { suggestProps } from './prop-hint';
 import { withProtection } from './sync-options';
+import { WarningReview } from './warning-review';
 
 /** A kind and the type of its props: one of `Kube`, or a class that cdk8s generated for a custom resource. */
 export interface EmittedKind<P> {
@@ -42,6 +43,7 @@ interface EmitOptions<P> {
  * version.
  */
 export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, options: EmitOptions<P>): ApiObject {
+  WarningReview.request(scope);
   Names.of(scope);
   return new EmittedObject(scope, id, kind.GVK, options);
 }
@@ -119,7 +121,7 @@ class EmittedObject extends ApiObject {
       if (!hasConstructorKey(this.fields) || !isUnmodified(this)) {
         throw error;
       }
-      // a valid name of a file, which releases accepted
+      // a valid name of a file
       return { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson(), ...tidy(this.fields) };
     } finally {
       this.fields = undefined;

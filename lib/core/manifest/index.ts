@@ -17,3 +17,4 @@ export * from './pruning';
 export * from './validation';
 export * from './yaml';
 export * from './yaml-writer';
+export * from './warning-review';

@@ -2,7 +2,7 @@ import type { ApiObject, GroupVersionKind } from 'cdk8s';
 import { Check, quote, warnNow } from '..';
 import { warnOfHalvedDollars } from './flux-substitution';
 import { PatternApp } from './pattern-app';
-import { warnOfHelmActions } from './plain-app';
+import { checkHelmActions } from './plain-app';
 import { isMisread } from './yaml';
 
 /** The supported and tested minor versions of Kubernetes. @see https://kubernetes.io/releases/ */
@@ -31,7 +31,7 @@ export function checkManifest(object: ApiObject, manifest: any): void {
   warnOfHalvedDollars(object, manifest, json);
   if (!PatternApp._contains(object)) {
     checkStrings(check, manifest, isReadable);
-    warnOfHelmActions(object, json);
+    checkHelmActions(object, json);
   } else if (json.includes(ESCAPED_SURROGATE)) {
     checkStrings(check, manifest, isWellFormed);
   }

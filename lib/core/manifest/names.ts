@@ -5,7 +5,7 @@ import { podTemplateOf, selects } from '../../analysis/objects';
 import { isClusterWide } from './manifest-check';
 import { isEmitted, isPatched } from './patch';
 import { ENDPOINTS, derivedNamesOf } from './derived-names';
-import { warnOfSharedFiles } from './plain-app';
+import { checkSharedFiles } from './plain-app';
 import { throwErrors } from './validation';
 
 const NAMES = new Slot<Names>('names');
@@ -118,7 +118,7 @@ export class Names {
       taken.set(key(ENDPOINTS, namespace, name), { kind: ENDPOINTS, name, creator: 'Kubernetes keeps', owner: service });
     });
     this.checkDuplicates(objects, taken);
-    warnOfSharedFiles(this.root, objects);
+    checkSharedFiles(this.root, objects);
     objects.filter((object) => !isEmitted(object)).forEach((object) => this.checkDerivedNames(object, taken));
     for (const { owner, kind, name, prop, except } of this.references.filter((reference) => inTree.has(reference.owner))) {
       const claim = taken.get(key(kind, Chart.of(owner).namespace, name));

@@ -47,7 +47,7 @@ export class PatchList {
     this.all.push({ what, isTest: false, exemptions, apply: (_, manifest) => tidy(merged(manifest, fragment)) });
   }
 
-  /** Returns the patched manifest. A patch without an effect is only a warning: as an error, a new default would break programs that patch it in. */
+  /** Returns the patched manifest. A patch without an effect is a warning, because it may have one in another stage. */
   public applyTo(manifest: any): any {
     const result = this.applied(manifest, this.all);
     const whole = digest(result);

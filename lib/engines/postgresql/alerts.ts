@@ -40,19 +40,19 @@ export function alerts(members: number, lag: Size, primary: string): Alert[] {
       ...LAG,
     },
     {
-      name: 'PostgresqlPendingRestart', lasting: Duration.minutes(30),
+      name: 'PostgresqlPendingRestart', pendingPeriod: Duration.minutes(30),
       expr: 'patroni_pending_restart{selector} == 1',
       summary: 'a changed parameter requires a restart: the controller restarts one member at a time, when all are healthy',
       ...runbook('pending-restart'),
     },
     {
-      name: 'PostgresqlStoreUnseen', severity: 'critical', lasting: Duration.minutes(1),
+      name: 'PostgresqlStoreUnseen', severity: 'critical', pendingPeriod: Duration.minutes(1),
       expr: `time() - patroni_dcs_last_seen{selector} > ${STALE_SECONDS}`,
       summary: 'a member can\'t reach the API server: the primary continues while it reaches all members, and is demoted otherwise',
       ...runbook('no-automatic-failover', FIRST_COMMAND.kubectl('logs {{ $labels.pod }} --tail=50')),
     },
     {
-      name: 'PostgresqlPaused', lasting: Duration.hours(1),
+      name: 'PostgresqlPaused', pendingPeriod: Duration.hours(1),
       expr: 'max(patroni_is_paused{selector}) == 1',
       summary: 'Patroni is paused: there is no automatic failover (patronictl resume)',
       ...runbook('no-automatic-failover'),

@@ -25,7 +25,7 @@ export function checkBackups(check: Check, { backup, restoreFrom }: ClusterFacts
       `${prop}.store: PostgreSQL's backups don't support Azure Workload Identity: give credentials instead of an account`);
     const location = facts?.location;
     if (location?.type === BackupStoreType.S3 && !location.pathStyle && location.bucket.includes('.')) {
-      check.warn('bucket-with-dot',
+      throw check.error(
         `${prop}.store: pgBackRest refuses the bucket ${quote(location.bucket)} in a host name, because it `
         + 'has a dot: leave pathStyle out');
     }

@@ -89,8 +89,7 @@ export class PostgresImage {
     check.path('the folder of PostgreSQL\'s programs', programs);
     check.list('the extensions of the image', extensions, (prop, name) => checkLibraryName(check, prop, name));
     if (WITHOUT_PATRONI.test(image)) {
-      check.warn('image-lacks-part',
-        `the image '${image}' has no Patroni, so no member can start: leave the image out, or build one that adds Patroni`);
+      throw check.error(`the image '${image}' has no Patroni, so no member can start: leave the image out, or build one that adds Patroni`);
     }
   }
 

@@ -113,7 +113,7 @@ export function checkParameters(check: Check, parameters: Parameters, server: Se
     unknown: id,
     invalid: id,
     isCheckedElsewhere: (name) => name.includes('.') || INITDB.has(name),
-    checkFirst: (name, value) => checkParameter(check, report, name, value, server),
+    checkFirst: (name, value) => checkParameter(check, report, name, value),
   });
   const valid = Object.fromEntries(Object.entries(accepted).filter(([, value]) => !OCTAL.test(value)));
   const numberOf = (name: string) => Number(valid[name] ?? DEFAULTS[name]);
@@ -124,12 +124,10 @@ export function checkParameters(check: Check, parameters: Parameters, server: Se
   warnOfConnections(check, valid, server);
 }
 
-function checkParameter(check: Check, report: Report, name: string, value: string, { hasTls }: Server): void {
+function checkParameter(check: Check, report: Report, name: string, value: string): void {
   const refusal = (reason: string): string => `parameters: ${name} ${reason}, got ${quote(value)}: leave it out`;
-  check.that(!(hasTls && TLS.includes(name)), refusal('follows from tls'));
-  // the first release had neither `tls` nor `initdb`, and accepted these
-  report(!TLS.includes(name), refusal('follows from tls'));
-  report(!INITDB.has(name), refusal(`is set at bootstrap by initdb.${INITDB.get(name)}`));
+  check.that(!TLS.includes(name), refusal('follows from tls'));
+  check.that(!INITDB.has(name), refusal(`is set at bootstrap by initdb.${INITDB.get(name)}`));
   if (SHARED.has(name)) {
     SHARED.check(check, { [name]: value });
   }

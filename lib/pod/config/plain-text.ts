@@ -132,7 +132,6 @@ export class PlainText {
 
   /** Checks a string. `name`: its key in `noSecrets`. */
   public text(what: string, name: string, text: string): void {
-    this.markUsed(text);
     this.credentials(what, name, text);
     this.assignments(what, text);
   }
@@ -145,7 +144,6 @@ export class PlainText {
 
   private content(what: string, text: string): void {
     const active = ['#', ';', '//'].some((mark) => text.includes(mark)) ? text.replace(COMMENT, '').replace(TRAILING_COMMENT, '$1') : text;
-    this.markUsed(text);
     const isTranslation = TRANSLATIONS.test(what);
     this.credentials(what, what, isTranslation ? active.replace(/\b(Basic|Bearer) [A-Z]?[a-z]+\b/g, '') : active);
     // comments have examples of passwords, but a key or a token in them is real
@@ -160,11 +158,6 @@ export class PlainText {
   private isExemptFile(what: string): boolean {
     const path = `${what.slice(what.indexOf('/'))}/`;
     return Object.keys(this.noSecrets).filter((name) => (name === what || (name !== '' && path.startsWith(`${name}/`))) && this.isExempt(name)).length > 0;
-  }
-
-  /** An entry for a name in a comment, a heading or a translation isn't needed, but earlier releases required it. */
-  private markUsed(text: string): void {
-    this.unused.forEach((name) => HINT.test(name) && text.includes(name) && this.unused.delete(name));
   }
 
   private credentials(what: string, name: string, text: string): void {

@@ -10,7 +10,7 @@ const ID = 'cdk8s-patterns-programs';
 /** Returns the scope for a new ConfigMap with programs that a construct needs. */
 export function scopeOfPrograms(user: Construct): Construct {
   const chart = Chart.of(user);
-  const { separatePrograms } = Defaults.of(user).each<{ separatePrograms?: boolean }>('separatePrograms');
+  const { separatePrograms = true } = Defaults.of(user).each<{ separatePrograms?: boolean }>('separatePrograms');
   return separatePrograms ? ProgramsChart.find(chart) ?? new ProgramsChart(chart) : endOf(chart);
 }
 

@@ -27,8 +27,8 @@ export interface BindingContent {
   readonly server?: Construct;
   /** The entries that only repeat what others contain, and that earlier releases lack. */
   readonly impliedEntries?: string[];
-  /** The directory of this binding in the first release. It is mounted there too. */
-  readonly legacyFolder?: string;
+  /** The folder that is named after the server's construct. The binding of its default database is mounted there too. */
+  readonly aliasFolder?: string;
   /** The Secret with the `ca.crt` that verifies the server. Not an entry. */
   readonly caSecret?: string;
   /** The Secret whose `ca.crt` is also mounted at `mountedCaFile()`. */

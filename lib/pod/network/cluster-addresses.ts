@@ -62,7 +62,7 @@ export function renderPeer(construct: IConstruct, peer: Peer): k8s.NetworkPolicy
 export function warnOfBlocks(construct: IConstruct, cidrs: string[]): void {
   const check = new Check(construct);
   if (cidrs.length > 0 && cidrs.every((cidr) => lacksFamily(construct, cidr))) {
-    check.warn('cidr-of-other-ip-family',
+    throw check.error(
       `a rule for ${quote(cidrs)} has no effect, because the cluster has only ${IP_FAMILIES.of(construct)} (ipFamilies): add a block of this family`);
   }
   const inside = cidrs.find((cidr) => CLUSTER_CIDRS.of(construct).some((own) => includes(own, cidr)));

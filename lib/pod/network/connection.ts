@@ -232,7 +232,7 @@ export interface ConnectOptions {
    * Whether the pods connect through an HAProxy sidecar, which closes the connections to a lost node (TCP keepalive and user timeout). Most
    * drivers would hang for 15 minutes or longer. It is for the databases, stores and brokers of this library, and changes no binding entry.
    *
-   * @default - false; with an edition, true from a long-running workload to a database or a store with several members
+   * @default - true from a long-running workload to a database or a store with several members
    */
   readonly proxy?: boolean;
 }

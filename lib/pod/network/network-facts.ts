@@ -31,7 +31,7 @@ export function checkRuleFits(policy: Construct, { peer, ports }: PolicyRule): v
   check.that(peer._entity === undefined || hasEntities || NETWORK_PLUGIN.scopeOf(policy) === undefined,
     () => `the entity ${quote(peer._entity)} needs Cilium, and the cluster has another networkPlugin: use Peer.pods() or Peer.cidrs()`);
   if (ports.length > maxPortsPerRule) {
-    check.warn('too-many-ports',
+    throw check.error(
       `the networkPlugin supports ${maxPortsPerRule} ports for a peer, got ${ports.length}: use fewer ports`);
   }
   warnOfBlocks(policy, peer._cidrs);

@@ -166,10 +166,9 @@ export class NetworkPolicy extends Construct {
    *
    * @internal
    */
-  public _allowApiServer(isForApp = false): void {
+  public _allowApiServer(): void {
     const { cidrs, ports } = apiServerOf(this);
-    // released apps may reach other hosts through the rule for all addresses, so they keep it
-    const rules = cidrs === undefined && !isForApp ? this.anyApiServer : this.egress;
+    const rules = cidrs === undefined ? this.anyApiServer : this.egress;
     this.allowNode(NodeEntity.API_SERVER, cidrs === undefined ? Peer.anywhere() : Peer.cidrs(cidrs), ports, rules);
   }
 

@@ -1,5 +1,4 @@
 import type { Construct } from 'constructs';
-import { Defaults } from '../../core';
 import { derivedKeysOf } from '../config';
 import { BindingContent, SERVICE_BINDING_ROOT } from './binding';
 import { PLACEHOLDER, derivedEntries } from './derived-entries';
@@ -15,9 +14,6 @@ export interface OperatorDerived {
 export function derivedByOperator(
   client: Construct, { facts, folder }: { facts: BindingContent; folder: string }, entry: string,
 ): OperatorDerived | undefined {
-  if (!Defaults.valueFor(client, 'uriByExternalSecret')) {
-    return undefined;
-  }
   const text = new Map(Object.entries(derivedEntries(facts, `${SERVICE_BINDING_ROOT}/${folder}`))).get(entry) ?? '';
   const parts = [...text.matchAll(PLACEHOLDER)].map(([, part]) => part);
   const source = facts.secrets.find(({ name, keys }) =>

@@ -68,15 +68,6 @@ export class Peer {
     return new Peer('internet', {});
   }
 
-  /**
-   * The DNS servers of the cluster.
-   *
-   * @deprecated every NetworkPolicy allows DNS; use `ClusterDns.of(app).addResolver()` for other servers
-   */
-  public static clusterDns(): Peer {
-    return new Peer('dns', {});
-  }
-
   /** All addresses, including those in the cluster and the metadata services of clouds. */
   public static anywhere(): Peer {
     return new Peer('anywhere', {});
@@ -112,7 +103,7 @@ export class Peer {
   }
 
   private constructor(
-    private readonly kind: 'pods' | 'namespaces' | 'cidrs' | 'dns' | 'internet' | 'anywhere' | 'entity',
+    private readonly kind: 'pods' | 'namespaces' | 'cidrs' | 'internet' | 'anywhere' | 'entity',
     private readonly props: PeerProps,
     /**
      * The policy that isolates the pods, and needs an ingress rule for each client.
@@ -197,12 +188,10 @@ export class Peer {
     switch (this.kind) {
       case 'anywhere':
         return undefined;
-      case 'dns':
-        return [{ namespaceSelector: {}, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } }, ...NODE_RANGES.map((cidr) => ({ ipBlock: { cidr } }))];
       case 'internet':
         return [{ ipBlock: { cidr: '0.0.0.0/0', except: NOT_PUBLIC } }];
       case 'cidrs':
-        return [...new Set(cidrs!.map(strictCidr))].sort().map((cidr) => ({ ipBlock: { cidr } }));
+        return [...new Set(cidrs)].sort().map((cidr) => ({ ipBlock: { cidr } }));
       default: {
         const inNamespaces = namespace === undefined ? namespaceLabels : { [NAMESPACE_LABEL]: namespace };
         return [{
@@ -234,11 +223,11 @@ export class Peer {
     const { cidrs } = this.props;
     check.list(what, cidrs, (_, block) => check.that(isCidr(block), `${what} must be blocks such as '203.0.113.0/24', got ${quote(block)}`));
     check.that(cidrs!.length > 0, `${what} needs at least one block, got none: use Peer.internet() for all public addresses`);
-    cidrs!.filter((block) => strictCidr(block) !== block).forEach((block) => {
+    check.each(cidrs!.filter((block) => strictCidr(block) !== block), (block) => {
       const [address] = block.split('/');
       const single = `${address}/${isIP(address) === 4 ? 32 : 128}`;
-      check.warn('non-canonical-address',
-        `${what}: Kubernetes 1.36 and later reject ${quote(block)}, so ${quote(strictCidr(block))} is rendered, which means the same: write that`
+      throw check.error(
+        `${what}: Kubernetes 1.36 and later reject ${quote(block)}: write ${quote(strictCidr(block))}`
         + (block === single ? '' : `, or ${quote(strictCidr(single))} for a single address`));
     });
   }

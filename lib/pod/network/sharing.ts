@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, Defaults, atSynthesis, pickBy, quote, warnNow } from '../../core';
+import { Check, atSynthesis, pickBy, quote, warnNow } from '../../core';
 import { Kube, emit } from '../../core/manifest';
 import { FileSource, emitFiles, knownKeys } from '../config';
 import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
@@ -68,7 +68,7 @@ export function allowClient(target: Target, client: AllowedClient): void {
   check.that(scope.node.tryFindChild(id) === undefined,
     `allowClient: '${name}' of the namespace '${namespace}' has a connection to it already: give each client only one`);
   const { ports, facts } = target.reach(check, scope);
-  check.should(facts!.harm === undefined || !Defaults.valueFor(scope, 'limitedSharing'), 'shared-account-unlimited',
+  check.should(facts!.harm === undefined, 'shared-account-unlimited',
     `allowClient gives '${name}' of the namespace '${namespace}' ${facts!.harm}`);
   const offer = offerOf(facts!);
   atSynthesis(scope, () => offer.secrets.forEach((secret) => warnOfOtherKeys(scope, client, secret)));

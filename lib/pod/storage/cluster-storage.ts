@@ -65,9 +65,9 @@ export function installedDriver(construct: IConstruct, what: string, candidates:
 }
 
 /** Warns of `expansion` if all volumes of the cluster are folders on its nodes, as with k3s and kind. */
-export function warnOfLocalVolumes(construct: IConstruct): void {
+export function checkExpandable(construct: IConstruct): void {
   const { drivers = [] } = CLUSTER_STORAGE.of(construct);
-  new Check(construct).should(drivers.join() !== LOCAL_PATH, 'expansion-unsupported',
+  new Check(construct).that(drivers.join() !== LOCAL_PATH,
     `expansion has no effect, because the volumes of ${LOCAL_PATH} are folders on a node, which can't grow: `
     + 'leave it out, or add the driver of another class to storage.drivers in the cluster profile');
 }

@@ -1,7 +1,13 @@
 import type { Construct } from 'constructs';
-import { Defaults, isRequired } from '../../core';
+import { Defaults, isProduction, warn, warnNow } from '../../core';
 
-/** Whether data without a backup causes a warning. It does if `PatternDefaults` has a backup that it can't use. */
-export function needsBackup(scope: Construct): boolean {
-  return isRequired(scope, 'missing-backup') || Defaults.valueFor<object>(scope, 'backup') !== undefined;
+/**
+ * Reports data without a backup. It is an error in production, and where `PatternDefaults` has a backup that the data
+ * can't use. Without a stage it is only printed, and development and staging need no backups.
+ */
+export function warnOfMissingBackup(scope: Construct, message: string, report: typeof warnNow = warn): void {
+  const isRequired = isProduction(scope) || Defaults.valueFor<object>(scope, 'backup') !== undefined;
+  if (isRequired || Defaults.valueFor<string>(scope, 'stage') === undefined) {
+    report(scope, 'missing-backup', message, !isRequired);
+  }
 }

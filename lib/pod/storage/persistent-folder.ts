@@ -5,7 +5,7 @@ import { Check, Labels, atSynthesis, checkScope, quote, sizeQuantity, warnNow } 
 import { Kube, NOT_DELETED, emit, isInTree } from '../../core/manifest';
 import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
 import { StorageClass } from './storage-class';
-import { needsBackup } from './needs-backup';
+import { warnOfMissingBackup } from './needs-backup';
 
 /** The access mode of a volume. @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/#access-modes */
 export enum AccessMode {
@@ -139,9 +139,9 @@ export class PersistentFolder extends Construct {
       },
     });
     this.node.defaultChild = this.claim;
-    atSynthesis(this, () => this._hasBackup || !needsBackup(this) || warnNow(this, 'missing-backup',
+    atSynthesis(this, () => this._hasBackup || warnOfMissingBackup(this,
       `it has no backup: add new FolderBackup(chart, '${name}-backup', `
-      + '{ folder, backup: { store: BackupStore.snapshots(), metrics: Metrics.prometheus() } })'));
+      + '{ folder, backup: { store: BackupStore.snapshots(), metrics: Metrics.prometheus() } })', warnNow));
   }
 
   /**

@@ -68,10 +68,10 @@ export interface ResolvedClass extends PresetSettings {
 export function resolvePreset<T extends StorageClassOptions>(check: Check, preset: Preset<T>): ResolvedClass {
   const { driver, supported, setByOptions } = preset;
   const options = check.props('storage class', preset.options, preset.struct);
-  const { name, parameters: given = {}, retain = true } = options;
+  const { name, parameters = {}, retain = true } = options;
   const settings = preset.resolve(check, options);
-  check.map('storage class: parameters', given);
-  const parameters = replaceAliases(check, preset, given);
+  check.map('storage class: parameters', parameters);
+  checkAliases(check, preset, parameters);
   for (const [key, value] of Object.entries(parameters)) {
     const what = `storage class: the parameter '${key}'`;
     check.that(supported.some((name) => name.endsWith('*') ? key.startsWith(name.slice(0, -1)) : name === key), `storage class: ${driver} doesn't support the parameter '${key}': use one of ${supported.join(', ')}`);
@@ -83,16 +83,9 @@ export function resolvePreset<T extends StorageClassOptions>(check: Check, prese
   return { ...settings, driver, name: name ?? preset.name(options), parameters: { ...settings.parameters, ...parameters }, reclaimPolicy: retain ? 'Retain' : 'Delete' };
 }
 
-function replaceAliases(check: Check, { driver, aliases = {} }: Preset<any>, given: { [key: string]: string }): { [key: string]: string } {
-  const parameters = { ...given };
-  for (const [alias, key] of Object.entries(aliases).filter(([name]) => name in given)) {
-    check.that(!(key in given), `storage class: the parameter '${alias}' is deprecated, and '${key}' is given as well: leave out '${alias}'`);
-    check.warn('storage-parameter-renamed',
-      `storage class: ${driver} rejects the parameter '${alias}', so '${key}' is rendered: write that, and recreate the StorageClass if it exists`);
-    parameters[key] = given[alias];
-    delete parameters[alias];
-  }
-  return parameters;
+function checkAliases(check: Check, { driver, aliases = {} }: Preset<any>, given: { [key: string]: string }): void {
+  check.each(Object.entries(aliases), ([alias, key]) => check.that(!(alias in given),
+    `storage class: ${driver} rejects the parameter '${alias}': write '${key}'`));
 }
 
 /** Sorts parameters by name, so that their order doesn't change the manifest. */

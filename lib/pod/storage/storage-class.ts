@@ -162,13 +162,13 @@ export class StorageClass {
   }
 }
 
-/** Returns the class for a cluster with the EBS driver and no default class, as EKS is, if the defaults ask for it. */
+/** Returns the class for a cluster with the EBS driver and no default class, as EKS is. */
 function fallbackClass(scope: Construct): StorageClass | undefined {
   const { hasDefaultClass = true, drivers = [] } = CLUSTER_STORAGE.of(scope);
-  if (hasDefaultClass || !drivers.some((driver) => driver.startsWith('ebs.csi.')) || !Defaults.valueFor(scope, 'ebsClass')) {
+  if (hasDefaultClass || !drivers.some((driver) => driver.startsWith('ebs.csi.'))) {
     return undefined;
   }
-  Defaults.noteUse(scope, 'ebsClass', 'the default StorageClass', 'awsEbs');
+  Defaults.noteChoice(scope, 'the default StorageClass', 'awsEbs');
   return StorageClass.awsEbs();
 }
 

@@ -27,14 +27,6 @@ export interface AwsEbsAttributes {
    * @default - unchanged
    */
   readonly throughput?: number;
-
-  /**
-   * The name of the class, which is cluster-wide.
-   *
-   * @default - derived from the attributes: `ebs-gp3-iops-6000-throughput-500`
-   * @deprecated leave it out: Kubernetes rejects changed attributes under the same name, and doesn't delete a class that is in use
-   */
-  readonly name?: string;
 }
 
 /** Declared here, because the generated classes are those of Kubernetes 1.28, which lacks this kind. */
@@ -92,8 +84,7 @@ export class VolumeAttributesClass {
     check.that(Object.keys(parameters).length > 1, `${WHAT}: neither iops nor throughput is given: name one, or leave volumeAttributes out`);
     const driverName = installedDriver(scope, WHAT, [EBS_DRIVER, AUTO_MODE_DRIVER]);
     check.that(driver === undefined || driver === driverName, `${WHAT}: it is for volumes of ${driverName}, and the storage class is of ${driver}: use one of that driver`);
-    const name = attributes.name === undefined ? nameOf(parameters) : attributes.name;
-    check.objectName(`${WHAT}: name`, name);
+    const name = nameOf(parameters);
     emitShared(scope, { what: WHAT, kind: KIND, name, props: { driverName, parameters: sortParameters(parameters) }, fields: ['driverName', 'parameters'] });
     return name;
   }

@@ -50,7 +50,7 @@ ResolvedExpansion | undefined {
   if (given === undefined) {
     return undefined;
   }
-  const { size, maxSize } = check.exactProps(prop, given, 'VolumeExpansion');
+  const { size, maxSize } = check.props(prop, given, 'VolumeExpansion');
   check.that(size !== undefined || maxSize !== undefined, `${prop} is empty: set size or maxSize, or leave it out`);
   check.each(Object.entries({ size, maxSize }), ([name, value]) =>
     value === undefined || check.size(`${prop}.${name}`, value));

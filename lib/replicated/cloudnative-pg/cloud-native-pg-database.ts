@@ -188,6 +188,6 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
       failsOver: settings.members > 1,
       poolsTransactions: isPooler && settings.props.pooler?.poolMode === PoolMode.TRANSACTION,
     };
-    return new DatabaseConnections(this, settings, (login, legacyFolder) => loginConnection(this, server, login, legacyFolder));
+    return new DatabaseConnections(this, settings, (login, aliasFolder) => loginConnection(this, server, login, aliasFolder));
   }
 }

@@ -40,7 +40,7 @@ export class Importer extends Construct {
     const { cluster, cluster: { tools, engine: { product } } } = this;
     const tool = new ToolPod(this, { name, labels, tools, product, process: 'import', volume: 'programs', files: this.spec.programs });
     const permissions = [
-      ...writesReports(this, cluster.name),
+      ...writesReports(cluster.name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
     ];
     return controllerWorkload(this, {

@@ -77,18 +77,12 @@ function checkServer(check: Check, { engine: { version } }: Cluster, source: Sou
   const isReadable = parseInt(source.engine.version) <= parseInt(version);
   const tooNew = `dataImport: '${source.name}' runs PostgreSQL ${source.engine.version}, which pg_dump of ${version} can't read: `
     + 'use the same major version, or a newer one';
-  if (source.cluster !== undefined) {
-    check.all(() => check.that(isReadable, tooNew), () => offline || checkCanFollow(check, source));
-    return;
-  }
-  // releases have accepted any source with an operator
-  check.should(isReadable, 'import-will-block', tooNew);
-  check.should(offline, 'import-will-block',
-    `dataImport can't follow '${source.name}', whose owners lack REPLICATION: set offline for a copy with downtime`);
+  check.all(() => check.that(isReadable, tooNew), () => offline || checkCanFollow(check, source));
 }
 
 /** Without a limit, a slot fills the volumes of the source when the new cluster is down or deleted. */
-function checkCanFollow(check: Check, { name, engine }: SourceServer): void {
+function checkCanFollow(check: Check, { name, engine, cluster }: SourceServer): void {
+  check.that(cluster !== undefined, `dataImport can't follow '${name}', whose owners lack REPLICATION: set offline for a copy with downtime`);
   const { parameters, logicalSlots } = engine._postgres!();
   const hasSlots = logicalSlots.length > 0;
   const isLogical = hasSlots || isOn(parameters.sync_replication_slots) || parameters.wal_level?.toLowerCase() === 'logical';

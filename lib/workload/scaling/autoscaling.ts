@@ -134,7 +134,7 @@ function warnOfCpuTarget(check: Check, cpuUtilization: number, { cpu, cpuLimit, 
   }
   const most = Math.ceil(100 * millicores(cpuLimit) / millicores(cpu) / TOLERANCE) - 1;
   if (!isCpuUnlimited && cpuUtilization > most) {
-    check.warn('cpu-target-unreachable',
+    throw check.error(
       `autoscaling.cpuUtilization (${cpuUtilization}) is more than pods can use with resources.cpuLimit ${cpuLimit}, so no load adds a pod: use at most ${most}, or raise the limit`);
   }
 }

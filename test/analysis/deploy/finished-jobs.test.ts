@@ -1,18 +1,26 @@
 import { Duration } from 'cdk8s';
-import { Edition, FileSource, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
+import { FileSource, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
 import { finishedTwinOf } from '../../../lib/analysis/deploy';
 import { LAST_APPLIED } from '../../../lib/analysis/updates';
 import { aChart, aDatabase, aOneOffJob, objectsOf, warningsOf } from '../../given';
 
-function jobWith(edition: Edition | undefined, props: Partial<RunOnceProps> = {}): any {
+function jobWith(props: Partial<RunOnceProps> = {}): any {
   const chart = aChart();
-  PatternDefaults.of(chart).set({ edition, stage: Stage.DEVELOPMENT, strict: false });
+  PatternDefaults.of(chart).set({ stage: Stage.DEVELOPMENT, strict: false });
   let objects: any[] = [];
   warningsOf(() => {
     aOneOffJob(chart, props).connectTo(aDatabase(chart));
     objects = objectsOf(chart);
   });
   return objects.find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import-'));
+}
+
+/** The Job as 0.6.0 has stored it for a program without an edition. */
+function withoutRuntimeDefaults(job: any): any {
+  const isDefault = (item: any) => ['HOME', 'TMP', 'TMPDIR', 'passwd'].includes(item?.name);
+  const spec = JSON.parse(JSON.stringify(job.spec), (key, value) =>
+    key === 'cdk8s-patterns/passwd' ? undefined : value?.filter?.((item: any) => !isDefault(item)) ?? value);
+  return { ...job, metadata: { ...job.metadata, name: 'import-d123456789' }, spec };
 }
 
 const ended = (job: any, type = 'Complete') => ({
@@ -22,17 +30,15 @@ const ended = (job: any, type = 'Complete') => ({
 });
 
 describe('a OneOffJob', () => {
-  const [old, current] = [jobWith(undefined), jobWith(Edition.V2027)];
+  const current = jobWith();
+  const old = withoutRuntimeDefaults(current);
 
-  test.each([
-    ['set', old, current], ['removed', current, old],
-  ])('keeps its Job when the edition is %s', (_, before, after) => {
-    expect(after.metadata.name).not.toBe(before.metadata.name);
-    expect(finishedTwinOf(after, [ended(before)]))
-      .toMatchObject({ metadata: { name: before.metadata.name }, spec: before.spec });
+  test('keeps a stored Job that lacks the runtime defaults', () => {
+    expect(finishedTwinOf(current, [ended(old)]))
+      .toMatchObject({ metadata: { name: old.metadata.name }, spec: old.spec });
   });
 
-  test('runs with the edition if it has failed without', () => {
+  test('runs if that Job has failed', () => {
     expect(finishedTwinOf(current, [ended(old, 'Failed')])).toBeUndefined();
   });
 
@@ -40,20 +46,20 @@ describe('a OneOffJob', () => {
     expect(finishedTwinOf(current, [ended(old), ended(current, 'Failed')])).toBeUndefined();
   });
 
-  test('runs again for another image of its own, even if that is the Python of the edition', () => {
+  test('runs again for another image of its own, even if that is the library\'s Python', () => {
     const [before, after] = ['3.13.9-alpine3.22', '3.13.18-alpine3.24']
-      .map((tag) => jobWith(Edition.V2027, { image: `docker.io/library/python:${tag}` }));
+      .map((tag) => jobWith({ image: `docker.io/library/python:${tag}` }));
     expect(finishedTwinOf(after, [ended(before)])).toBeUndefined();
   });
 
-  describe.each([['with', current], ['without', old]])('that has succeeded %s the edition', (_, before) => {
+  describe.each([['with', current], ['without', old]])('that has succeeded %s the runtime defaults', (_, before) => {
     test.each([
       { retries: 1 },
       { deadline: Duration.minutes(5) },
       { resources: { cpu: '2' } },
       { scheduling: { nodeSelector: { pool: 'batch' } } },
     ])('keeps its Job for %j', (props) => {
-      const after = jobWith(Edition.V2027, props);
+      const after = jobWith(props);
 
       expect(after.metadata.name).not.toBe(before.metadata.name);
       expect(finishedTwinOf(after, [ended(before)]))
@@ -70,7 +76,7 @@ describe('a OneOffJob', () => {
       { metadata: { podAnnotations: { run: '2' } } },
       { completions: 2 },
     ])('runs again for %j', (props) => {
-      expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(before)])).toBeUndefined();
+      expect(finishedTwinOf(jobWith(props), [ended(before)])).toBeUndefined();
     });
   });
 });

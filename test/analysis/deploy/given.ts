@@ -2,7 +2,7 @@ import { App, Chart } from 'cdk8s';
 import { Aftermath, ChartRecord, Inventory, recordAfter, recordApplied, recordBefore } from '../../../lib/analysis/deploy';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, ObjectSet, idOf, inNamespace } from '../../../lib/analysis/updates';
-import { aChart, warningsOf, withoutDigest } from '../../given';
+import { aLenientChart, warningsOf, withoutDigest } from '../../given';
 
 export type Build = (chart: Chart) => unknown;
 
@@ -11,7 +11,7 @@ export const COMPLETE = { succeeded: 1, conditions: [{ type: 'Complete', status:
 
 /** The manifests of a chart. */
 export function manifestsOf(build: Build, id = 'shop'): KubeObject[] {
-  const chart = aChart(id, new App());
+  const chart = aLenientChart(id, new App());
   let objects: KubeObject[] = [];
   warningsOf(() => {
     build(chart);

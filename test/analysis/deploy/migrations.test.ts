@@ -14,13 +14,13 @@ const migration = (chart: Chart, props: Partial<MigrationProps>, id = 'migrate')
   return construct;
 };
 const version = (VERSION: string, props = {}): Build => (chart) =>
-  migration(chart, { env: { VERSION }, singleAttempt: true, before: [aWebApp(chart)], ...props });
+  migration(chart, { env: { VERSION }, before: [aWebApp(chart)], ...props });
 const jobsOf = ({ live }: { live: ObjectSet }): KubeObject[] => live.ofType('Job');
 
 describe('a replaced migration', () => {
   test.each<[string, Build, Build, string[]]>([
     ['is another version', version('1'), version('2'), ['Job migrate']],
-    ['is one with retries', version('1', { singleAttempt: false }), version('2'), ['Job migrate']],
+    ['is one with retries', version('1', { retries: 6 }), version('2'), ['Job migrate']],
     ['is one that the chart no longer has', version('1'), (chart) => aWebApp(chart), ['Job migrate']],
     ['is not the same version', version('1'), version('1'), []],
     ['is no OneOffJob', (chart) => aOneOffJob(chart), (chart) => aOneOffJob(chart, { env: { A: 'b' } }), []],

@@ -206,7 +206,7 @@ export const WAITS: { [name: string]: { build: Build; cause: string } } = {
 export function manifestsOf(build: Build, namespace: string, paste = '', registryNode?: string): any[] {
   const app = new PatternApp();
   app.node.setContext('registryNode', registryNode);
-  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
+  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT, strict: false, separatePrograms: false });
   const chart = new Chart(app, 'shop', { namespace });
   const known = { ...cdk8s, ...library, chart };
   build(chart, new Function(...Object.keys(known), `return { ${paste.replace('<path>', 'etc/')} };`)(...Object.values(known)));

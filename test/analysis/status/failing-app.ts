@@ -2,7 +2,7 @@
 import { Chart, Size } from 'cdk8s';
 import { Health, MessageBroker, Rollout, StatelessWebApp, Volume } from '../../../lib';
 import { Diagnosis, statusOf } from '../../../lib/analysis/status';
-import { aChart, aDatabase, aKeyValueStore, aWebApp, mysql, rabbitmq, warningsOf } from '../../given';
+import { aLenientChart, aDatabase, aKeyValueStore, aWebApp, mysql, rabbitmq, warningsOf } from '../../given';
 
 const NOW = Date.parse('2026-01-01T12:00:00Z');
 export const ago = (seconds: number) => new Date(NOW - seconds * 1000).toISOString();
@@ -22,7 +22,7 @@ export const claimAt = (path: string) =>
 
 /** Returns the objects of a cluster in which the app `app` and its servers are ready. */
 export function running(props: object = {}, connect?: Connect): any[] {
-  const chart = aChart();
+  const chart = aLenientChart();
   const app = aWebApp(chart, { replicas: 1, health: Health.single('/'), ...props }, 'app');
   connect?.(app, chart);
   let objects: any[] = [];

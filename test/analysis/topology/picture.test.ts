@@ -6,7 +6,7 @@ import { Pipeline } from '../../../apps/pipeline/pipeline';
 import { Picture } from '../../../lib';
 import { DiagramOptions, diagramOf, toMermaid, toSvg } from '../../../lib/analysis/diagram';
 import { topologyOf } from '../../../lib/analysis/topology';
-import { aChart, aDatabase, aWebApp, objectsOf } from '../../given';
+import { aChart, aDatabase, aWebApp, objectsOf, withTestData } from '../../given';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
 import { runs } from '../../sweep';
 import { aClaim, aService, aStore, aWorkload, anObject, mounting, run } from './given';
@@ -128,7 +128,7 @@ describe('a picture', () => {
   });
 
   test('of a chart equals that of its manifests, and is in the docs', async () => {
-    const chart = new Pipeline(new App(), 'pipeline');
+    const chart = new Pipeline(withTestData(new App()), 'pipeline');
     const [picture, file] = [Picture.of(chart), join(__dirname, '../../../docs/reference/picture.svg')];
     if (process.argv.includes('-u')) {
       writeFileSync(file, picture.toSvg());

@@ -52,10 +52,10 @@ test.each([[undefined, 1], [2, 1], [3, 0]])('a scale-down of a database from 5 t
 });
 
 describe('the findings for a migration', () => {
-  function migrating(host = '203.0.113.1', props = {}): any[] {
+  function migrating(host = '203.0.113.1'): any[] {
     const chart = aChart();
     const api = aWebApp(chart);
-    [api, aMigration(chart, { before: [api], ...props })].forEach((one) => one.connectTo(Connection.postgresql({ host })));
+    [api, aMigration(chart, { before: [api] })].forEach((one) => one.connectTo(Connection.postgresql({ host })));
     return chart.toJson();
   }
   const skipped = (before: any[], after: any[]) =>
@@ -65,8 +65,8 @@ describe('the findings for a migration', () => {
     expect(skipped(migrating(), JSON.parse(JSON.stringify(migrating()).replace(/api:1\.4\.2/g, 'api:1.5.0')))).toEqual(['error']);
   });
 
-  test.each([[false, ['warning']], [true, []]])('report another database, with rerunOnUpgrade %s, as %j', (rerunOnUpgrade, severities) => {
-    expect(skipped(migrating(undefined, { rerunOnUpgrade }), migrating('203.0.113.2', { rerunOnUpgrade }))).toEqual(severities);
+  test('are none for another database, which it migrates', () => {
+    expect(skipped(migrating(), migrating('203.0.113.2'))).toEqual([]);
   });
 });
 
@@ -137,7 +137,7 @@ describe('toBeSafeUpdateOf', () => {
   test('reads apps, charts, objects, YAML and folders', () => {
     const yaml = App.of(chart).synthYaml();
     for (const previous of [App.of(chart), chart, chart.toJson(), yaml, folderWith({ 'a.yaml': yaml })]) {
-      expect(chart).toBeSafeUpdateOf(previous, { failOn: 'note' });
+      expect(App.of(chart)).toBeSafeUpdateOf(previous, { failOn: 'warning' });
       expect(larger).not.toBeSafeUpdateOf(previous);
     }
   });

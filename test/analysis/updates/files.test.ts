@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
-import { AppConfig, FileSource, PatternApp, StaticSite } from '../../../lib';
-import { aChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql, objectOf, objectsOf, withoutDigest } from '../../given';
+import { AppConfig, FileSource, PatternApp, PatternDefaults, StaticSite } from '../../../lib';
+import { aChart, aLenientChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql, objectOf, objectsOf, withoutDigest } from '../../given';
 
 const files = (text: string) => ({ '/etc/app.ini': FileSource.text(text) });
 
@@ -35,7 +35,7 @@ const CHANGES: [string, (chart: Chart, value: string) => unknown][] = [
 describe('a pod keeps the files that it started with', () => {
   test.each(CHANGES)('when %s changes', (_, create) => {
     const [before, after] = ['4711', '4712'].map((value) => {
-      const chart = aChart();
+      const chart = aLenientChart();
       create(chart, value);
       return mounted(objectsOf(chart));
     });
@@ -106,6 +106,7 @@ describe.each([App, PatternApp])('with %p, the programs of the library', (AppCla
 
   test('are in each chart that needs them', () => {
     const app = new AppClass();
+    PatternDefaults.of(app).set({ separatePrograms: false });
     ['shop', 'billing'].forEach((id) => aDatabase(aChart(id, app), {}, id));
 
     expect(app.charts.map((chart) => mounted(chart.toJson()).includes(undefined))).toEqual([false, false]);

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import {
-  AppSecret, BackupStore, DatabaseEngine, Edition, Metrics, MysqlVersion, PatternApp, PatternDefaults, PostgresVersion,
+  AppSecret, BackupStore, DatabaseEngine, Metrics, MysqlVersion, PatternApp, PatternDefaults, PostgresVersion,
   ServerTls, Stage, StorageClass, ZoneSpread,
 } from '../../../lib';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
@@ -18,7 +18,7 @@ const tls = ServerTls.certManager('internal');
 /** An app with all four engines. Other keys than those of the engines and of `data` are defaults. */
 function system({ data, pg, my, kv, mq, ...defaults }: any): any[] {
   const app = new PatternApp();
-  PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.PRODUCTION, strict: false, ...defaults });
+  PatternDefaults.of(app).set({ stage: Stage.PRODUCTION, strict: false, ...defaults });
   const chart = aChart('shop', app);
   const web = aWebApp(chart);
   const migration = aMigration(chart, { before: [web] });
@@ -63,13 +63,5 @@ describe('a setting that is added to a running system', () => {
     const found = findingsOf(before, added).filter(({ severity }) => severity !== 'note');
     expect(found.map(({ severity, rule, object }) => `${severity} ${rule} ${object.metadata.name}`)).toEqual(expected);
     expect(found.filter(({ solution }) => !solution)).toEqual([]);
-  });
-
-  test('restarts no member if it is the edition, and announces the second run of a migration', () => {
-    expect(findingsOf({ edition: undefined, backup }, { edition: Edition.V2027 })).toMatchObject([
-      { rule: 'job-runs', message: expect.stringContaining('so it runs, even if its command has run before') },
-      ...['api', 'kv-controller', 'mq-controller', 'my-controller', 'pg-controller']
-        .map((name) => ({ rule: 'restart', object: { metadata: { name } } })),
-    ]);
   });
 });

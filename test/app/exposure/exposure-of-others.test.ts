@@ -1,6 +1,6 @@
 import { App, Chart } from 'cdk8s';
 import { AppSecret, Connection, Expose, Exposure, IngressController, Peer, Port, RabbitmqTag, ServerTls, Tls } from '../../../lib';
-import { aBroker, aChart, aStatefulApp, aWebApp, objectOf, objectsOf, rabbitmq } from '../../given';
+import { aBroker, aChart, aLenientChart, aStatefulApp, aWebApp, objectOf, objectsOf, rabbitmq } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
 const access = [{ account: 'events', tags: [RabbitmqTag.MANAGEMENT] }];
@@ -14,7 +14,7 @@ afterAll(() => jest.restoreAllMocks());
 describe('Exposure of a broker\'s management page', () => {
   const chart = aChart();
   const broker = aBroker(chart, undefined, { engine: rabbitmq({ managementPage: true, access }) });
-  new Exposure(chart, 'page', { target: broker.furtherEndpoint('management'), expose: ingress });
+  new Exposure(chart, 'page', { target: broker.additionalEndpoint('management'), expose: ingress });
 
   test('routes an Ingress to its Service', () => {
     const { rules: [{ http: { paths: [{ backend }] } }] } = objectOf(chart, 'Ingress', 'events-management').spec;
@@ -36,9 +36,9 @@ describe('Exposure of a broker\'s management page', () => {
 
 describe('Exposure of other constructs', () => {
   test('uses the HTTPS port of a management page with TLS', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     const broker = aBroker(chart, undefined, { engine: rabbitmq({ managementPage: true, access, tls }) });
-    new Exposure(chart, 'page', { target: broker.furtherEndpoint('management'), expose: Expose.gateway({ gateway: 'main', host: 'a.example.com', peer: Peer.pods({ app: 'envoy' }) }) });
+    new Exposure(chart, 'page', { target: broker.additionalEndpoint('management'), expose: Expose.gateway({ gateway: 'main', host: 'a.example.com', peer: Peer.pods({ app: 'envoy' }) }) });
     expect(objectOf(chart, 'HTTPRoute', 'events-management').spec.rules[0].backendRefs).toEqual([{ group: '', kind: 'Service', name: 'events-management', port: 15671, weight: 1 }]);
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('BackendTLSPolicy'));
   });
@@ -52,7 +52,7 @@ describe('Exposure of other constructs', () => {
   });
 
   test('rejects a management page that isn\'t enabled', () => {
-    expect(() => aBroker(aChart(), undefined, { engine: rabbitmq() }).furtherEndpoint('management'))
+    expect(() => aBroker(aChart(), undefined, { engine: rabbitmq() }).additionalEndpoint('management'))
       .toThrow(new Error('[shop/events] rabbitmq has no additional endpoint \'management\': use endpoint'));
   });
 

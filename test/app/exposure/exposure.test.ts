@@ -1,5 +1,5 @@
 import { AppProtocol, Expose, IngressController, IngressPathType, Peer, Port, StatelessWebAppProps, Tls } from '../../../lib';
-import { aChart, aWebApp, objectOf, objectsOf } from '../../given';
+import { aChart, aLenientChart, aWebApp, objectOf, objectsOf } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
 const GATEWAY = Peer.pods({ 'app.kubernetes.io/name': 'traefik' }, 'traefik');
@@ -8,7 +8,7 @@ const ingress = (more: object = {}): Expose =>
   Expose.ingress({ host: 'shop.example.com', controller: IngressController.nginx(), tls: Tls.none(), ...more });
 const ingressRules = (app: any): any[] => objectOf(app, 'NetworkPolicy', 'api').spec.ingress;
 const kindsOf = (props: Partial<StatelessWebAppProps>): string[] =>
-  objectsOf(aWebApp(aChart(), props)).filter(({ kind }) => ['Ingress', 'HTTPRoute', 'Service'].includes(kind)).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  objectsOf(aWebApp(aLenientChart(), props)).filter(({ kind }) => ['Ingress', 'HTTPRoute', 'Service'].includes(kind)).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
 
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());
@@ -29,7 +29,7 @@ describe('Expose.gateway', () => {
   });
 
   test('allows only the gateway to connect, only to the app\'s port', () => {
-    expect(ingressRules(aWebApp(aChart(), { expose: route(), ports: [Port.http('metrics', 9090)] }))).toEqual([{
+    expect(ingressRules(aWebApp(aLenientChart(), { expose: route(), ports: [Port.http('metrics', 9090)] }))).toEqual([{
       from: [{
         podSelector: { matchLabels: { 'app.kubernetes.io/name': 'traefik' } }, namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'traefik' } },
       }],
@@ -38,14 +38,14 @@ describe('Expose.gateway', () => {
   });
 
   test('warns about a TLS port, which the gateway uses without TLS', () => {
-    objectsOf(aWebApp(aChart(), { expose: route(), service: { appProtocol: AppProtocol.HTTPS } }));
+    objectsOf(aWebApp(aLenientChart(), { expose: route(), service: { appProtocol: AppProtocol.HTTPS } }));
     expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('BackendTLSPolicy'));
   });
 });
 
 describe('Expose.loadBalancer', () => {
   const props = { ports: [Port.udp('calls', 8443, { servicePort: 443 })] };
-  const app = aWebApp(aChart(), { ...props, expose: Expose.loadBalancer({ sourceRanges: ['203.0.113.0/24'], ports: ['calls'] }) });
+  const app = aWebApp(aLenientChart(), { ...props, expose: Expose.loadBalancer({ sourceRanges: ['203.0.113.0/24'], ports: ['calls'] }) });
 
   test('adds a Service that preserves client addresses', () => {
     expect(objectOf(app, 'Service', 'api-lb').spec).toMatchObject({
@@ -56,9 +56,9 @@ describe('Expose.loadBalancer', () => {
     expect(app.loadBalancer).toBeDefined();
   });
 
-  test('normalises CIDR blocks that Kubernetes rejects since 1.36', () => {
-    const exposed = aWebApp(aChart(), { expose: Expose.loadBalancer({ sourceRanges: ['203.0.113.9/24'] }) });
-    expect(objectOf(exposed, 'Service', 'api-lb').spec.loadBalancerSourceRanges).toEqual(['203.0.113.0/24']);
+  test('rejects CIDR blocks that Kubernetes rejects since 1.36', () => {
+    expect(() => aWebApp(aChart(), { expose: Expose.loadBalancer({ sourceRanges: ['203.0.113.9/24'] }) }))
+      .toThrow('write \'203.0.113.0/24\', or \'203.0.113.9/32\' for a single address');
   });
 
   test('allows only these addresses, only on this port', () => {

@@ -4,7 +4,7 @@ import {
   ClusterProfile, Expose, GatewayController, GatewayExposure, IngressController, IngressExposure, PatternDefaults, StatelessWebAppProps, Tls,
 } from '../../../lib';
 import { WARNING } from '../../../lib/core';
-import { aChart, aWebApp, objectOf, objectsOf } from '../../given';
+import { aLenientChart, aWebApp, objectOf, objectsOf } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
 export const HOST = 'shop.example.com';
@@ -18,13 +18,13 @@ export function aRoute(controller: GatewayController | undefined, more: Partial<
   return Expose.gateway({ gateway: 'main', listener: more.listenerTls ? undefined : 'https', host: HOST, controller, ...more });
 }
 
-export function aChartOn(cluster: ClusterProfile, chart = aChart()): Chart {
+export function aChartOn(cluster: ClusterProfile, chart = aLenientChart()): Chart {
   PatternDefaults.of(chart).set({ cluster });
   return chart;
 }
 
 /** The chart of an exposed app. Its objects must be valid. */
-export function exposed(expose: Expose, props: AppProps = {}, chart = aChart()): Chart {
+export function exposed(expose: Expose, props: AppProps = {}, chart = aLenientChart()): Chart {
   aWebApp(chart, { ...props, expose });
   expect(objectsOf(chart).flatMap((object) => schemaErrors(object, KUBERNETES_MINORS[0]))).toEqual([]);
   return chart;

@@ -2,7 +2,7 @@ import { Chart } from 'cdk8s';
 import {
   AppProtocol, Connection, Expose, GatewayController, GatewayExposure, Health, IngressController, Peer, Tls, TlsCertificate,
 } from '../../../lib';
-import { aChart, aWebApp, aWorker, objectsOf, warningsOf } from '../../given';
+import { aChart, aLenientChart, aWebApp, aWorker, objectsOf, warningsOf } from '../../given';
 import { HOST, aRoute, anIngress, exposed, specOf } from './given';
 
 const [ENVOY, TRAEFIK] = [GatewayController.envoyGateway(), IngressController.traefik()];
@@ -12,7 +12,7 @@ const namesOf = (chart: Chart, wanted: string) => objectsOf(chart).filter(({ kin
 describe('a connection to a host that the app exposes', () => {
   /** The rules of a client in another namespace, other than those for DNS and for public addresses. */
   function rulesOf(expose: Expose, connection: Connection, isFirst: boolean, props = {}): string[] {
-    const chart = aChart();
+    const chart = aLenientChart();
     const client = aWorker(new Chart(chart.node.root as Chart, 'other', { namespace: 'other' }));
     const steps = [() => client.connectTo(connection), () => aWebApp(chart, { ...props, expose })];
     (isFirst ? steps : steps.reverse()).forEach((step) => step());
@@ -84,9 +84,9 @@ describe('a route with listenerTls', () => {
     expect(specOf(chart, 'ListenerSet', name).listeners[0].tls.certificateRefs[0].name).toBe('wildcard');
   });
 
-  test('causes a warning with Traefik', () => {
-    expect(warningsOf(() => exposed(aRoute(GatewayController.traefik(), { listenerTls }))))
-      .toEqual([expect.stringContaining('Traefik 3.7 ignores the ListenerSet')]);
+  test('is rejected with Traefik', () => {
+    expect(() => exposed(aRoute(GatewayController.traefik(), { listenerTls })))
+      .toThrow('Traefik 3.7 ignores the ListenerSet');
   });
 });
 

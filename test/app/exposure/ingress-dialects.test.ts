@@ -3,7 +3,7 @@ import {
   AppProtocol, BackendTls, ClusterProfile, Exposure, Health, IngressController, IngressExposure, IngressPathType, PatternDefaults, Peer, PlainHttp,
   Port, Tls, TlsCertificate,
 } from '../../../lib';
-import { aChart, aStatefulApp, aWebApp, objectsOf } from '../../given';
+import { aChart, aLenientChart, aStatefulApp, aWebApp, objectsOf } from '../../given';
 import { AppProps, HOST, aChartOn, anIngress, annotationsOf, exposed, openPorts, specOf, warningsOf } from './given';
 
 const cidrs = ['10.0.0.0/24'];
@@ -26,8 +26,10 @@ afterAll(() => jest.restoreAllMocks());
 
 describe('an Ingress of Traefik', () => {
   test.each<Row>([
-    ['serves only HTTPS', {}, {}, { 'router.entrypoints': 'websecure' }],
-    ['uses another entry point', { controller: IngressController.traefik('edge', { httpsEntryPoint: 'https' }) }, {}, { 'router.entrypoints': 'https' }],
+    ['redirects to HTTPS', {}, {}, { 'router.middlewares': 'shop-api-https@kubernetescrd' }],
+    ['serves only HTTPS', { plainHttp: PlainHttp.DENY }, {}, { 'router.entrypoints': 'websecure' }],
+    ['uses another entry point', { controller: IngressController.traefik('edge', { httpsEntryPoint: 'https' }), plainHttp: PlainHttp.DENY },
+      {}, { 'router.entrypoints': 'https' }],
     ['keeps the entry points of the user', { annotations: { [`${TRAEFIK}router.entrypoints`]: 'a,b' } }, {}, { 'router.entrypoints': 'a,b' }],
     ['serves HTTP without a certificate', { tls: Tls.none() }, {}, {}],
     ['serves HTTP if allowed', { plainHttp: PlainHttp.ALLOW }, {}, {}],
@@ -159,6 +161,7 @@ describe('an Ingress of GKE', () => {
       .toEqual({ 'neg': '{"ingress":true}', 'backend-config': '{"default":"api-settings"}', 'app-protocols': '{"http":"HTTPS"}' });
     expect(specOf(chart, 'BackendConfig', 'api-settings')).toEqual({
       timeoutSec: 300, healthCheck: { type: 'HTTP', requestPath: '/ready', port: 9000 }, sessionAffinity: { affinityType: 'GENERATED_COOKIE', affinityCookieTtlSec: 3600 },
+      connectionDraining: { drainingTimeoutSec: 60 },
     });
   });
 
@@ -213,7 +216,7 @@ describe('the ingress controller of a cluster profile', () => {
 });
 
 describe('two apps of one host', () => {
-  const both = (controller: IngressController, tls: Tls, chart = aChart()) => {
+  const both = (controller: IngressController, tls: Tls, chart = aLenientChart()) => {
     aWebApp(chart, { expose: anIngress(controller, { tls }) }, 'site');
     return exposed(anIngress(controller, { tls, path: '/api' }), {}, chart);
   };
@@ -234,7 +237,7 @@ describe('two apps of one host', () => {
 
   test('get a warning for two namespaces on OpenShift', () => {
     const inTwoNamespaces = (controller: IngressController) => {
-      const chart = aChart();
+      const chart = aLenientChart();
       aWebApp(new Chart(chart.node.root, 'site', { namespace: 'site' }), { expose: anIngress(controller) });
       return exposed(anIngress(controller, { path: '/api' }), {}, chart);
     };
@@ -242,37 +245,52 @@ describe('two apps of one host', () => {
       .toEqual([[expect.stringContaining('InterNamespaceAllowed')], [], []]);
   });
 
-  test.each([undefined, 'shop'])('need the group %s in the IngressClassParams of EKS Auto Mode', (group) => {
-    const chart = both(IngressController.awsAlb({ cidrs, group }), Tls.none(), aChartOn(ClusterProfile.eksAutoMode()));
-    expect(warningsOf(chart)).toEqual(Array(group ? 2 : 1).fill(expect.stringContaining('group.name in the IngressClassParams')));
+  test('need the group in the IngressClassParams of EKS Auto Mode', () => {
+    const inGroup = (group?: string) => both(IngressController.awsAlb({ cidrs, group }), Tls.none(), aChartOn(ClusterProfile.eksAutoMode()));
+
+    expect(warningsOf(inGroup())).toEqual([expect.stringContaining('group.name in the IngressClassParams')]);
+    expect(() => inGroup('shop')).toThrow('group.name in the IngressClassParams');
   });
 });
 
 describe('what a controller can\'t do causes a warning', () => {
   const other = IngressController.of('haproxy', Peer.pods({ app: 'haproxy' }));
   test.each<[string, IngressController, Partial<IngressExposure>, AppProps]>([
+    ['gRPC only with TLS', nginx, { tls: Tls.none() }, GRPC],
+    ['only from an HTTPS listener', alb, { tls: Tls.none() }, GRPC],
+    ['ignores the TLS Secret', alb, { tls: Tls.certManager('acme') }, {}],
+    ['can\'t use gRPC', gke, {}, GRPC],
+    ['without a wildcard', gke, { host: '*.example.com' }, {}],
+    ['no Route for pathType Exact', openShift, { pathType: IngressPathType.EXACT }, {}],
+  ])('is an error if it can\'t work: %s', (text, controller, options, props) => {
+    expect(() => exposed(anIngress(controller, options), props)).toThrow(text);
+  });
+
+  test.each<[string, IngressController, Partial<IngressExposure>, AppProps]>([
     ['has no effect on requests', other, {}, STICKY],
     ['may send HTTP/1.1 without TLS', other, {}, HTTPS],
     ['against its IP address', traefik, {}, HTTPS],
     ['without TLS too', traefik, { annotations: { [`${TRAEFIK}router.middlewares`]: 'a@file' } }, {}],
-    ['gRPC only with TLS', nginx, { tls: Tls.none() }, GRPC],
-    ['only from an HTTPS listener', alb, { tls: Tls.none() }, GRPC],
-    ['ignores the TLS Secret', alb, { tls: Tls.certManager('acme') }, {}],
     ['all private addresses', IngressController.awsAlb(), {}, {}],
-    ['can\'t use gRPC', gke, {}, GRPC],
     ['GET / must return status 200', gke, {}, { health: Health.exec(['live'], ['ready']) }],
-    ['without a wildcard', gke, { host: '*.example.com' }, {}],
     ['status 503', openShift, {}, HTTPS],
     ['WildcardsAllowed', openShift, { host: '*.example.com' }, {}],
     ['doesn\'t accept HTTP/2', openShift, {}, GRPC],
-    ['no Route for pathType Exact', openShift, { pathType: IngressPathType.EXACT }, {}],
   ])('%s', (text, controller, options, props) => {
     expect(warningsOf(exposed(anIngress(controller, options), props))).toContainEqual(expect.stringContaining(text));
   });
 
-  test.each([['auth-type', 'oidc', 1], ['auth-type', 'cognito', 0], ['waf-acl-id', 'a', 1]])('%s: %s in EKS Auto Mode', (key, value, count) => {
-    const on = (profile: ClusterProfile) => warningsOf(exposed(anIngress(alb, { annotations: { [ALB + key]: value } }), {}, aChartOn(profile)));
-    expect([on(ClusterProfile.eksAutoMode()).length, on(ClusterProfile.eks()).length]).toEqual([count, 0]);
+  test.each([['auth-type', 'oidc'], ['waf-acl-id', 'a']])('%s: %s is an error only in EKS Auto Mode', (key, value) => {
+    const on = (profile: ClusterProfile) => exposed(anIngress(alb, { annotations: { [ALB + key]: value } }), {}, aChartOn(profile));
+
+    expect(() => on(ClusterProfile.eksAutoMode())).toThrow(`doesn't support the annotation ${ALB}${key}`);
+    expect(warningsOf(on(ClusterProfile.eks()))).toEqual([]);
+  });
+
+  test('but not auth-type: cognito in EKS Auto Mode', () => {
+    const expose = anIngress(alb, { annotations: { [`${ALB}auth-type`]: 'cognito' } });
+
+    expect(warningsOf(exposed(expose, {}, aChartOn(ClusterProfile.eksAutoMode())))).toEqual([]);
   });
 
   test('but not a plain app', () => {

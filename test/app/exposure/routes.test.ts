@@ -57,11 +57,14 @@ describe('an HTTPRoute', () => {
 
   test.each<[string, Expose, AppProps]>([
     ['has no effect on requests', aRoute(envoy), STICKY],
-    ['ignores the timeout', aRoute(GatewayController.traefik(), { timeout }), {}],
     ['use Expose.grpcRoute()', aRoute(undefined, { peer: Peer.pods({ app: 'gateway' }) }), GRPC],
     ['use GatewayController.gke()', aRoute(undefined, { peer: Peer.cidrs(['35.191.0.0/16']) }), {}],
   ])('warns: %s', (text, expose, props) => {
     expect(warningsOf(exposed(expose, props))).toEqual([expect.stringContaining(text)]);
+  });
+
+  test('rejects a timeout that Traefik ignores', () => {
+    expect(() => exposed(aRoute(GatewayController.traefik(), { timeout }))).toThrow('ignores the timeout');
   });
 });
 
@@ -84,7 +87,9 @@ describe('a route of a cloud\'s gateway', () => {
 
   test('has its timeout and affinity in a GCPBackendPolicy on GKE', () => {
     const chart = exposed(aRoute(gke, { timeout }), STICKY);
-    expect(specOf(chart, 'GCPBackendPolicy').default).toEqual({ timeoutSec: 300, sessionAffinity: { type: 'GENERATED_COOKIE', cookieTtlSec: 3600 } });
+    expect(specOf(chart, 'GCPBackendPolicy').default).toEqual({
+      timeoutSec: 300, sessionAffinity: { type: 'GENERATED_COOKIE', cookieTtlSec: 3600 }, connectionDraining: { drainingTimeoutSec: 60 },
+    });
     expect(specOf(chart, 'HTTPRoute').rules[0]).not.toHaveProperty('timeouts');
   });
 
@@ -127,10 +132,16 @@ describe('other routes', () => {
     expect(warningsOf(chart)).toEqual(Array(count).fill(expect.stringContaining('set peer to the clients')));
   });
 
-  test.each([['istio', 1], ['cilium', 1], ['envoyGateway', 0], ['traefik', 0]] as const)('a CA in a Secret has with %s %d warnings', (name, count) => {
+  test.each(
+    [['istio', false], ['cilium', false], ['envoyGateway', true], ['traefik', true]] as const,
+  )('%s accepts a CA in a Secret: %s', (name, isAccepted) => {
     const withCa = (backendTls: BackendTls) =>
       warningsOf(exposed(aRoute(GatewayController[name](), { backendTls }), { service: { appProtocol: AppProtocol.HTTPS } }));
-    expect(withCa(BackendTls.fromSecret('ca', 'api'))).toEqual(Array(count).fill(expect.stringContaining('fromConfigMap()')));
+    if (isAccepted) {
+      expect(withCa(BackendTls.fromSecret('ca', 'api'))).toEqual([]);
+    } else {
+      expect(() => withCa(BackendTls.fromSecret('ca', 'api'))).toThrow('fromConfigMap()');
+    }
     expect(withCa(BackendTls.fromConfigMap('ca', 'api'))).toEqual([]);
   });
 

@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch, Size } from 'cdk8s';
 import { Account, IWorkload, Migration, MigrationProps, Ordering, PatternDefaults, PersistentFolder, Rollout, StatelessWebApp, Volume } from '../../../lib';
-import { aChart, aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../../given';
+import { aChart, aLenientChart, aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../../given';
 import { brokenReferences } from '../../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
@@ -15,14 +15,13 @@ type Place = (api: StatelessWebApp, worker: IWorkload) => Partial<MigrationProps
 
 /** An app and a worker with a database, and a migration before or after one of them. */
 function site(place: Place, props: Partial<MigrationProps> = {}): Site {
-  const chart = aChart();
+  const chart = aLenientChart();
   const [orders, api, worker] = [aDatabase(chart), aWebApp(chart), aWorker(chart)];
   const migration = aMigration(chart, { ...place(api, worker), ...props });
   [api, worker, migration].forEach((one) => one.connectTo(orders));
   return { chart, api, worker, migration };
 }
 
-const warningsOf = (app: App) => app.node.findAll().flatMap(({ node }) => node.metadata.filter(({ type }) => type.includes('warning')).map(({ data }) => data));
 const before = (api: StatelessWebApp) => ({ before: [api] });
 const after = (api: StatelessWebApp) => ({ after: [api] });
 const jobOf = (chart: Chart): any => objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('migrate'));
@@ -42,7 +41,7 @@ describe('Migration before a rollout', () => {
   test('gives the app no access to the API server', () => {
     expect(podOf(chart, 'Deployment', 'api').automountServiceAccountToken).toBe(false);
     expect(objectOf(chart, 'NetworkPolicy', 'api').spec.egress).toHaveLength(4);
-    expect(podOf(chart, 'Deployment', 'api').initContainers).toBeUndefined();
+    expect(podOf(chart, 'Deployment', 'api').initContainers.map(({ name }: any) => name)).toEqual(['proxy-orders-primary']);
   });
 
   test('doesn\'t affect other workloads', () => {
@@ -50,7 +49,7 @@ describe('Migration before a rollout', () => {
   });
 
   test('writes the key after a successful migration, with minimal RBAC rights', () => {
-    expect(initContainers.map(({ name }: any) => name)).toEqual(['migrate']);
+    expect(initContainers.map(({ name }: any) => name)).toEqual(['await-servers', 'migrate']);
     expect(containers.map(({ name, command }: any) => [name, command])).toEqual([
       ['record-migration', ['python3', '/etc/migration/record_migration.py', '/etc/migration/record_migration.json']],
     ]);
@@ -61,7 +60,7 @@ describe('Migration before a rollout', () => {
   test('separates the migration from the container with the API token', () => {
     const mounts = (container: any) => container.volumeMounts.map(({ name }: any) => name).sort();
     expect(job.spec.template.spec.automountServiceAccountToken).toBe(false);
-    expect(mounts(initContainers[0])).toEqual(['binding-orders', 'tmp']);
+    expect(mounts(initContainers[1])).toEqual(['binding-orders', 'passwd', 'tmp']);
     expect(mounts(containers[0])).toEqual(['api-token', 'tmp', 'tools']);
     expect(containers[0].env.map(({ name }: any) => name)).toEqual(['JOB']);
     expect(volumes.find(({ name }: any) => name === 'api-token').projected.sources).toHaveLength(3);
@@ -71,8 +70,8 @@ describe('Migration before a rollout', () => {
     expect(job.spec.template.metadata.annotations['kubectl.kubernetes.io/default-container']).toBe('migrate');
   });
 
-  test('has enough retries for a new database', () => {
-    expect(job.spec).toMatchObject({ backoffLimit: 6, activeDeadlineSeconds: 3600 });
+  test('has no deadline, which would stop it halfway', () => {
+    expect(job.spec).not.toHaveProperty('activeDeadlineSeconds');
   });
 
   test.each(KUBERNETES_MINORS)('is valid for the schema of Kubernetes %s', (minor) => {
@@ -145,7 +144,7 @@ describe('Migration after a rollout', () => {
     });
     expect(objectOf(chart, 'Role', 'migrate').rules).toEqual([{ apiGroups: ['apps'], resources: ['deployments'], resourceNames: ['api'], verbs: ['get'] }]);
     const { initContainers, containers } = job.spec.template.spec;
-    expect([initContainers, containers].map((list) => list.map(({ name }: any) => name))).toEqual([['await-rollout'], ['migrate']]);
+    expect([initContainers, containers].map((list) => list.map(({ name }: any) => name))).toEqual([['await-rollout', 'await-servers'], ['migrate']]);
   });
 
   test('doesn\'t change the pods of the app', () => {
@@ -155,7 +154,7 @@ describe('Migration after a rollout', () => {
   test('can run between two rollouts', () => {
     const both = site((api, worker) => ({ after: [worker], before: [api] }));
     const { initContainers, containers } = jobOf(both.chart).spec.template.spec;
-    expect([...initContainers, ...containers].map(({ name }: any) => name)).toEqual(['await-rollout', 'migrate', 'record-migration']);
+    expect([...initContainers, ...containers].map(({ name }: any) => name)).toEqual(['await-rollout', 'await-servers', 'migrate', 'record-migration']);
     expect(objectOf(both.chart, 'Role', 'migrate').rules).toHaveLength(2);
     expect(brokenReferences(objectsOf(both.chart))).toEqual([]);
   });
@@ -223,7 +222,8 @@ describe('Migration with an ordering of a deployment tool', () => {
   test.each([['pre-upgrade', before], ['post-upgrade', after]])('sets Helm hooks for %s, with lower weights for the objects that the Job needs', (hook, place) => {
     const { chart } = site(place, { ordering: Ordering.helmHooks() });
     const annotations = objectsOf(chart).filter(({ metadata }) => metadata.name.startsWith('migrate')).map(({ kind, metadata }) => [kind, metadata.annotations['helm.sh/hook'], metadata.annotations['helm.sh/hook-weight']]);
-    expect(annotations.sort()).toEqual(['ConfigMap', 'Job', 'NetworkPolicy', 'NetworkPolicy', 'ServiceAccount'].map((kind) => [kind, `post-install,${hook}`, kind === 'Job' ? '0' : '-1']));
+    expect(annotations.sort()).toEqual(['ConfigMap', 'ConfigMap', 'Job', 'NetworkPolicy', 'NetworkPolicy', 'Role', 'RoleBinding', 'ServiceAccount']
+      .map((kind) => [kind, `post-install,${hook}`, kind === 'Job' ? '0' : '-1']));
     expect(annotationsOf(chart)('Deployment', 'api')).not.toHaveProperty('helm.sh/hook');
     untouched(chart);
   });
@@ -235,16 +235,14 @@ describe('Migration with an ordering of a deployment tool', () => {
     const apart = new Chart(app, 'shop-migration', { namespace: 'shop' });
     aMigration(apart, { before: [api], ordering: Ordering.flux() }).connectTo(aDatabase(new Chart(app, 'shop-database', { namespace: 'shop' })));
     untouched(chart);
-    expect(warningsOf(app)).toEqual([]);
+    expect(() => app.synthYaml()).not.toThrow();
   });
 
-  test('a database that Flux applies after the migration causes a warning, because the first installation would never complete', () => {
-    const warned = jest.spyOn(console, 'warn').mockImplementation();
+  test('a database that Flux applies after the migration is an error, because the first installation would never complete', () => {
     const app = new App();
     const chart = aChart('shop', app);
-    aMigration(new Chart(app, 'shop-migration', { namespace: 'shop' }), { before: [aWebApp(chart)], ordering: Ordering.flux() }).connectTo(aDatabase(chart));
-    expect(warningsOf(app)).toEqual([expect.stringContaining('connectTo(\'orders\'): it is in the chart of shop/api, which Flux applies after the migration')]);
-    warned.mockRestore();
+    const migration = aMigration(new Chart(app, 'shop-migration', { namespace: 'shop' }), { before: [aWebApp(chart)], ordering: Ordering.flux() });
+    expect(() => migration.connectTo(aDatabase(chart))).toThrow('connectTo(\'orders\'): it is in the chart of shop/api, which Flux applies after the migration');
   });
 });
 

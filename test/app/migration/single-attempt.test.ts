@@ -1,7 +1,7 @@
 import { Chart } from 'cdk8s';
-import { Connection, Migration, MigrationProps, Ordering } from '../../../lib';
+import { BootstrapJob, Connection, Migration, MigrationProps, Ordering, PoolMode, RunOnceProps } from '../../../lib';
 import { brokenReferences } from '../../../lib/replicated/references';
-import { aChart, aDatabase, aKeyValueStore, aMigration, aWebApp, objectOf, objectsOf } from '../../given';
+import { aChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aWebApp, objectOf, objectsOf } from '../../given';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
@@ -18,7 +18,7 @@ function site(props: Partial<MigrationProps>, connect = toDatabase): Chart {
 const jobOf = (chart: Chart): any =>
   objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('migrate'));
 const serversOf = (connect: Connect): object[] =>
-  JSON.parse(objectOf(site({ singleAttempt: true }, connect), 'ConfigMap', 'migrate-await').data['servers.json']);
+  JSON.parse(objectOf(site({}, connect), 'ConfigMap', 'migrate-await').data['servers.json']);
 
 /** Decides as the Job controller does: the first rule that matches a failed pod. */
 function actionFor(job: any, exitCodes: { [container: string]: number }, conditions: string[]): string {
@@ -29,9 +29,9 @@ function actionFor(job: any, exitCodes: { [container: string]: number }, conditi
   return job.spec.podFailurePolicy.rules.find(matches)?.action ?? 'Count';
 }
 
-describe('a Migration with singleAttempt', () => {
-  const chart = site({ singleAttempt: true });
-  const tolerant = jobOf(site({ singleAttempt: true, ignoreDisruptions: true, failOnExitCodes: [2] }));
+describe('a Migration', () => {
+  const chart = site({});
+  const tolerant = jobOf(site({ ignoreDisruptions: true, failOnExitCodes: [2] }));
 
   test.each([
     ['the command has failed', { migrate: 1 }, []],
@@ -55,7 +55,7 @@ describe('a Migration with singleAttempt', () => {
   test('waits for the rollout, then for its servers, and then runs the user\'s containers', () => {
     const one = aChart();
     const [before, after] = [[aWebApp(one, {}, 'new')], [aWebApp(one, {}, 'old')]];
-    aMigration(one, { singleAttempt: true, before, after, init: [{ name: 'prepare' }] }).connectTo(aDatabase(one));
+    aMigration(one, { before, after, init: [{ name: 'prepare' }] }).connectTo(aDatabase(one));
 
     expect(jobOf(one).spec.template.spec.initContainers.map(({ name }: any) => name))
       .toEqual(['await-rollout', 'await-servers', 'prepare', 'migrate']);
@@ -65,7 +65,7 @@ describe('a Migration with singleAttempt', () => {
     const mounts = jobOf(chart).spec.template.spec.initContainers
       .map(({ volumeMounts }: any) => volumeMounts.map(({ name }: any) => name).sort());
 
-    expect(mounts).toEqual([['await-servers', 'await-servers-token', 'tmp'], ['binding-orders', 'tmp']]);
+    expect(mounts).toEqual([['await-servers', 'await-servers-token', 'tmp'], ['binding-orders', 'passwd', 'tmp']]);
   });
 
   test.each<[string, Connect, object[]]>([
@@ -73,7 +73,8 @@ describe('a Migration with singleAttempt', () => {
       [aDatabase(one), aKeyValueStore(one, {}, 'cache')].forEach((server) => migration.connectTo(server));
     }, [{ port: 5432, statefulSet: 'orders' }, { port: 6379, statefulSet: 'cache' }]],
     ['the database behind a pooler', (migration, one) => {
-      migration.connectTo(aDatabase(one, { pooler: {}, databases: [{ name: 'orders' }] }).pooled('orders'));
+      const pooler = { poolMode: PoolMode.SESSION };
+      migration.connectTo(aDatabase(one, { pooler, databases: [{ name: 'orders' }] }).pooled('orders'));
     }, [{ host: expect.stringContaining('pooler'), statefulSet: 'orders' }]],
     ['the port of an operator\'s database', (migration, one) => {
       migration.connectTo(anOperatorDatabase(one));
@@ -87,7 +88,7 @@ describe('a Migration with singleAttempt', () => {
   });
 
   test('makes all its objects hooks with Ordering.helmHooks(), and has no rule for the gate', () => {
-    const one = site({ singleAttempt: true, ordering: Ordering.helmHooks() });
+    const one = site({ ordering: Ordering.helmHooks() });
     const own = objectsOf(one).filter(({ metadata }) => metadata.name.startsWith('migrate-await'));
 
     expect(own.map(({ kind, metadata }) => `${kind} ${metadata.annotations['helm.sh/hook-weight']}`).sort())
@@ -101,17 +102,47 @@ describe('a Migration with singleAttempt', () => {
   });
 });
 
-describe('retries: undefined of a Migration', () => {
-  test('gives the default, in a Job with the name that releases gave it', () => {
-    const [job, released] = [undefined, 3].map((retries) => jobOf(site({ retries })));
+describe('retries', () => {
+  test('repeats the command of a Migration, which still waits for its servers', () => {
+    const { spec } = jobOf(site({ retries: 2 }));
 
-    expect(job.spec).toEqual(jobOf(site({})).spec);
-    expect(job.metadata.name).toBe(released.metadata.name);
-    expect(released.spec.backoffLimit).toBe(3);
+    expect([spec.backoffLimit, spec.podFailurePolicy]).toEqual([2, undefined]);
+    expect(spec.template.spec.initContainers[0].name).toBe('await-servers');
   });
 
-  test('changes nothing with singleAttempt, which no release has', () => {
-    expect(objectsOf(site({ singleAttempt: true, retries: undefined })))
-      .toEqual(objectsOf(site({ singleAttempt: true })));
+  test.each([0, undefined])('%s is the default', (retries) => {
+    expect(jobOf(site({ retries }))).toEqual(jobOf(site({})));
   });
+});
+
+describe('a OneOffJob that waits for a Migration', () => {
+  const waiting = (props: Partial<RunOnceProps>, ordering?: Ordering) => () => {
+    const chart = aChart();
+    aMigration(chart, { before: [aOneOffJob(chart, props)], ordering });
+  };
+
+  test('is rejected, because an update of the library would run it again', () => {
+    expect(waiting({})).toThrow('before[0] is a OneOffJob, which would run again whenever the migration does');
+  });
+
+  test('is accepted if it may run again, or if no gate is in its template', () => {
+    expect(waiting({ rerunOnUpgrade: true })).not.toThrow();
+    expect(waiting({}, Ordering.argoCd())).not.toThrow();
+  });
+});
+
+test('a BootstrapJob waits for its database, and its command gets no way to the API server', () => {
+  const chart = aChart();
+  new BootstrapJob(chart, 'seed', { image: 'a:1' }).connectTo(aDatabase(chart));
+  const launcher = objectsOf(chart)
+    .find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('seed-launch'));
+  const portsOf = (name: string) => objectOf(chart, 'NetworkPolicy', name).spec.egress
+    .flatMap(({ ports }: any) => ports.map(({ port }: any) => port));
+
+  expect(launcher.spec.template.spec.initContainers).toMatchObject([{ name: 'await-servers' }]);
+  expect(JSON.parse(objectOf(chart, 'ConfigMap', 'seed-launch-await').data['servers.json']))
+    .toMatchObject([{ port: 5432, statefulSet: 'orders' }]);
+  expect(portsOf('seed-launch')).toContain(5432);
+  expect(portsOf('seed')).not.toContain(6443);
+  expect(brokenReferences(objectsOf(chart))).toEqual([]);
 });

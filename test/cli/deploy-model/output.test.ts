@@ -16,7 +16,7 @@ const RECORD = 'Secret/shop/cdk8s-patterns-deploy';
 const objectsOf = (tag: number, ofMigration = {}, ofWeb = {}): object[] => manifestsOf((chart) => {
   const program = { image: `acme/api:${tag}`, env: { LOG_LEVEL: `level-${tag}` } };
   const before = [aWebApp(chart, { ...program, ...ofWeb }), aWorker(chart, program)];
-  aMigration(chart, { ...program, singleAttempt: true, before, ...ofMigration })
+  aMigration(chart, { ...program, before, ...ofMigration })
     .connectTo(Connection.postgresql({ host: '203.0.113.1' }));
 });
 const release = (...args: Parameters<typeof objectsOf>): string => shop(objectsOf(...args));

@@ -4,7 +4,7 @@ import { deploy, live, mockWorld, shop } from './given';
 import { Connection, Health, Rollout, StorageClass, ValkeyPurpose, Volume } from '../../../lib';
 import { unappliedField } from '../../../lib/analysis/status';
 import { Build, manifestsOf } from '../../analysis/deploy/given';
-import { aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, aWorker, valkey } from '../../given';
+import { aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, aWorker, valkey, withTestData } from '../../given';
 import { folderWith } from '../invoke';
 import { NO_PROGRAM, containerOf } from './items';
 
@@ -128,7 +128,7 @@ test.each([[MISSING, ROLLED_BACK], [{ ...NEW, ...CRASH }, 'may have converted'],
 
 test('two stages share a StorageClass that differs only in its labels', async () => {
   const [first, second] = ['staging', 'production'].map((stage) => {
-    const chart = new Chart(new App(), 'shop', { namespace: stage, labels: { stage } });
+    const chart = new Chart(withTestData(new App()), 'shop', { namespace: stage, labels: { stage } });
     aDatabase(chart, { storage: { size: Size.gibibytes(50), storageClass: StorageClass.awsEbs() } });
     return chart.toJson();
   });

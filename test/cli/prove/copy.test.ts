@@ -7,7 +7,7 @@ import {
 import { containersOf, formerName, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
 import {
-  aBroker, aChart, aDatabase, aKeyValueStore, aWebApp, objectsOf, postgresql, rabbitmq, valkey,
+  aBroker, aChart, aDatabase, aKeyValueStore, aWebApp, objectsOf, postgresql, rabbitmq, valkey, withTestData,
 } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 import { sampleOf } from '../../sweep';
@@ -72,7 +72,7 @@ describe('--engine with --image', () => {
     ['rabbitmq', '4.4.1', RabbitmqVersion.V4_4],
     ['rabbitmq', '4.20.1', RabbitmqVersion.V4_3],
   ])('configures %s for the tag %s', async (product, tag, version: any) => {
-    const chart = new Chart(new App(), 'prove', { namespace: 'original' });
+    const chart = new Chart(withTestData(new App()), 'prove', { namespace: 'original' });
     const storage = { size: Size.gibibytes(10) };
     if (product === 'rabbitmq') new MessageBroker(chart, 'proof', { storage, engine: BrokerEngine.rabbitmq({ version }) });
     else new ReplicatedDatabase(chart, 'proof', { storage, engine: DatabaseEngine[product as 'mysql']({ version }) });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'child_process';
 import { App, Chart, Size } from 'cdk8s';
 import * as fc from 'fast-check';
-import { Edition, PatternDefaults, PersistentFolder, Volume } from '../../../lib';
+import { PatternDefaults, PersistentFolder, Volume } from '../../../lib';
 import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
@@ -21,10 +21,10 @@ const PROCESS: Process = { command: ['rake'], input: 'pipe' };
 const objectsOf = (build: Build): KubeObject[] => clusterAfter(manifestsOf(build)).all;
 
 const SHOP = objectsOf((chart) => {
-  PatternDefaults.of(chart.node.root as App).set({ edition: Edition.V2027, strict: false });
+  PatternDefaults.of(chart.node.root as App).set({ strict: false });
   const [orders, stock] = [aDatabase(chart), aDatabase(chart, {}, 'stock')];
   const [api, mailer] = [aWebApp(chart, { metadata: { labels: { team: 'a' } } }), aWorker(chart)];
-  const migrate = aMigration(chart, { before: [api], singleAttempt: true });
+  const migrate = aMigration(chart, { before: [api] });
   [api, aScheduledJob(chart), migrate].forEach((client) => client.connectTo(orders, { env: { URL: 'uri' } }));
   mailer.connectTo(stock);
   mailer.connectTo(api);

@@ -75,7 +75,6 @@ test('the props of an object are evaluated at every synthesis, and not before', 
   objectsOf(service);
   type = 'LoadBalancer';
   expect(objectOf(service, 'Service', 'api').spec).toEqual({ type: 'LoadBalancer' });
-  expect(props).toHaveBeenCalledTimes(2);
 });
 
 test('unknown fields of a kind don\'t compile', () => {

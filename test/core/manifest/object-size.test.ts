@@ -8,7 +8,7 @@ import { filesOfSubpackage, sharedPrograms } from '../../../lib/pod/config';
 import { PYTHON_PACKAGE } from '../../../lib/pod/config/program-folder';
 import { aStore } from '../../backup/given';
 import { everything } from '../../everything';
-import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, postgresql, rabbitmq } from '../../given';
+import { aBroker, aChart, aLenientChart, aDatabase, aKeyValueStore, mysql, objectsOf, postgresql, rabbitmq } from '../../given';
 import { sampleOf } from '../../sweep';
 
 /** A client-side apply copies an object into an annotation of at most 256 KiB. The rest is a margin for users. */
@@ -35,7 +35,7 @@ describe('each object has less than 100 kB', () => {
     const store = aStore();
     const all = { backup: { store }, restoreFrom: { store, path: 'old' }, metrics: Metrics.prometheus() };
     for (const props of [{}, all]) {
-      const chart = aChart();
+      const chart = aLenientChart();
       create(chart, props);
       expect(tooLarge(chart)).toEqual([]);
     }

@@ -1,7 +1,7 @@
 import { ApiObject, JsonPatch } from 'cdk8s';
 import { Patch, PatternApp, StatelessWebAppProps } from '../../../lib';
 import { objectOf, objectsOf } from '../../declared';
-import { HOME, aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp } from '../../given';
+import { HOME, aChart, aLenientChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp } from '../../given';
 import { hostileValues } from '../../hostile/values';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 import { sampleOf } from '../../sweep';
@@ -12,7 +12,7 @@ const inPod = (spec: object) => ({ spec: { template: { spec } } });
 
 /** The rendered Deployment of a patched app. */
 function patched(patch: (app: ReturnType<typeof aWebApp>) => void, props: Partial<StatelessWebAppProps> = {}): any {
-  const app = aWebApp(aChart(), props);
+  const app = aWebApp(aLenientChart(), props);
   patch(app);
   return objectOf(app, 'Deployment', 'api');
 }
@@ -61,7 +61,7 @@ describe('several patches of the same map', () => {
     ));
     expect(spec.template.spec.containers[0].env).toEqual([HOME, { name: 'A', value: 'a' }, { name: 'B', value: 'b' }]);
     expect(metadata.annotations).toEqual(plain.metadata.annotations);
-    const app = aWebApp(aChart());
+    const app = aWebApp(aLenientChart());
     app.service.addJsonPatch(JsonPatch.add('/metadata/annotations/example.com~1a', 'a'));
     expect(objectOf(app, 'Service', 'api').metadata.annotations).toEqual({ 'example.com/a': 'a' });
   });
@@ -188,7 +188,7 @@ describe('patches of fields that have a prop', () => {
   });
 
   test('fields of a CronJob\'s pods are recognized, and other containers and fields aren\'t', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     const [job, app] = [aScheduledJob(chart), aWebApp(chart)];
     job.cronJob.addJsonPatch(JsonPatch.add('/spec/jobTemplate/spec/template/spec/runtimeClassName', 'gvisor'));
     Patch.of(app).merge(inPod({ shareProcessNamespace: true, containers: [{ name: 'other', image: 'a:1' }] }));

@@ -10,7 +10,7 @@ import { aBroker, aChart, aDatabase, aMigration, aOneOffJob, aScheduledJob, aSta
 /** A chart in a new app for a cluster. */
 export function aChartOn(cluster: ClusterProfile | ClusterProfileProps, defaults: PatternDefaultsProps = {}): Chart {
   const app = new App();
-  PatternDefaults.of(app).set({ cluster: cluster instanceof ClusterProfile ? cluster : ClusterProfile.of(cluster), ...defaults });
+  PatternDefaults.of(app).set({ cluster: cluster instanceof ClusterProfile ? cluster : ClusterProfile.of(cluster), strict: false, ...defaults });
   return aChart('shop', app);
 }
 

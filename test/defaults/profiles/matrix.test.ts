@@ -155,7 +155,7 @@ function render(profile: ClusterProfile, cluster: Cluster = {}): any[] {
 
 // workloads.test.ts asserts the warnings about meshes, and job-eviction.test.ts those about Jobs
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation((text) =>
-  expect(text).toMatch(/serviceMesh|^warning: \[shop\/\w+\] Karpenter evicts its running pod/)));
+  expect(text).toMatch(/serviceMesh|^warning: \[shop\/\w+\] (the node autoscaler can evict|connectTo\('jobs-sentinel'\) gets no proxy)/)));
 afterAll(() => jest.restoreAllMocks());
 
 describe('all patterns resolve names, reach their connections, admit probes and scrapers, and reject unrelated pods', () => {

@@ -125,14 +125,20 @@ describe('a rule without effect causes one warning', () => {
     ['ignores NetworkPolicies', ClusterProfile.eksAutoMode(), 1],
     ['ignores NetworkPolicies', ClusterProfile.gke(), 1],
     ['ignores NetworkPolicies', ClusterProfile.aks(), 1],
-    ['has only IPv6', { ipFamilies: [IPV6] }, 1],
     ['matches neither pods nor nodes', { networkPlugin: NetworkPlugin.of({ ipBlocksMatchPods: false }), clusterCidrs: ['10.0.0.0/8'] }, 1],
-    ['supports 24 ports', { networkPlugin: NetworkPlugin.awsVpcCni() }, 25],
   ])('%s (%#)', (text, cluster, length) => {
     const chart = aChartOn(cluster);
     aWorker(chart);
     aWebApp(chart).networkPolicy.allowTo(Peer.cidrs(['10.1.0.0/16']), Array.from({ length }, (_, i) => 8000 + i));
     expect(warningsOf(chart)).toEqual([expect.stringContaining(text)]);
+  });
+
+  test.each<[string, Parameters<typeof aChartOn>[0], number]>([
+    ['has only IPv6', { ipFamilies: [IPV6] }, 1],
+    ['supports 24 ports', { networkPlugin: NetworkPlugin.awsVpcCni() }, 25],
+  ])('or an error if the cluster %s', (text, cluster, length) => {
+    const { networkPolicy } = aWebApp(aChartOn(cluster));
+    expect(() => networkPolicy.allowTo(Peer.cidrs(['10.1.0.0/16']), Array.from({ length }, (_, i) => 8000 + i))).toThrow(text);
   });
 });
 
@@ -149,9 +155,10 @@ describe('a connection to pods behind a Service of the app', () => {
     return printedBy(() => objectsOf(chart));
   };
 
-  test('has a warning on EKS if it has a label that the Service lacks', () => {
+  test('is rejected on EKS if it has a label that the Service lacks', () => {
     const eks = ClusterProfile.eks();
-    expect([warningsOn(eks), warningsOn(eks, { app: 'reports' }), warningsOn(eks, undefined, { clusterIP: 'None' }), warningsOn(ClusterProfile.k3s())])
-      .toEqual([[expect.stringContaining('it lacks version')], [], [], []]);
+    expect(() => warningsOn(eks)).toThrow('it lacks version');
+    expect([warningsOn(eks, { app: 'reports' }), warningsOn(eks, undefined, { clusterIP: 'None' }), warningsOn(ClusterProfile.k3s())])
+      .toEqual([[], [], []]);
   });
 });

@@ -69,8 +69,9 @@ describe('a profile', () => {
 
 describe('a mesh with sidecars', () => {
   test('is a native sidecar of all pods, so that it starts first and Jobs end', () => {
-    workloadsOf(allPatterns(aChartOn({ serviceMesh: ServiceMesh.istioSidecar() }), { withBroker: false }))
-      .forEach(({ metadata }) => expect(metadata.annotations).toMatchObject({ 'sidecar.istio.io/nativeSidecar': 'true' }));
+    const chart = allPatterns(aChartOn({ serviceMesh: ServiceMesh.istioSidecar() }), { withBroker: false });
+    PatternDefaults.of(chart).acknowledge('missing-proxy', 'the drivers have timeouts');
+    workloadsOf(chart).forEach(({ metadata }) => expect(metadata.annotations).toMatchObject({ 'sidecar.istio.io/nativeSidecar': 'true' }));
   });
 
   test.each([aWebApp, aWorker])('isn\'t counted by the autoscaler (%#)', (create) => {
@@ -109,7 +110,7 @@ describe('Karpenter', () => {
 
   test('adds a node for each pod only for the members of a quorum', () => {
     const chart = allPatterns(aChartOn(karpenter));
-    PatternDefaults.of(chart).acknowledge('job-keeps-old-defaults', 'not the subject of this test');
+    PatternDefaults.of(chart).acknowledge('job-may-be-evicted', 'not the subject of this test');
     expect(onOwnNodes(chart).sort()).toEqual(['blog', 'events', 'orders']);
   });
 
@@ -181,11 +182,14 @@ describe('storage', () => {
     [ClusterProfile.kind(), undefined, 1],
     [ClusterProfile.k3s(), StorageClass.existing('longhorn'), 0],
     [ClusterProfile.of(), undefined, 0],
-  ])('warns of expansion where volumes are folders of a node (%#)', (profile, storageClass, count) => {
+  ])('rejects expansion where volumes are folders of a node (%#)', (profile, storageClass, count) => {
     const [chart, expansion] = [aChartOn(profile, { storageClass }), { maxSize: Size.gibibytes(100) }];
-    aDatabase(chart, { storage: { size, expansion } });
-    aStatefulApp(chart, { volumes: { '/data': Volume.perPod(size, { expansion }) } });
-    expect(warningsOf(chart).filter((warning) => warning.includes('can\'t grow'))).toHaveLength(2 * count);
+    for (const create of [
+      () => aDatabase(chart, { storage: { size, expansion } }),
+      () => aStatefulApp(chart, { volumes: { '/data': Volume.perPod(size, { expansion }) } }),
+    ]) {
+      (count > 0 ? expect(create) : expect(create).not).toThrow('can\'t grow');
+    }
   });
 
   test('deletes the disks of drills on a cluster without a default class', () => {

@@ -1,5 +1,8 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
-import { Health, Peer, PodManagementPolicy, Port, ProgramProps, Rollout, StatefulApp, StatelessWebApp, UpdateStrategy, Volume } from '../../../lib';
+import {
+  Health, PatternDefaults, Peer, PodManagementPolicy, Port, ProgramProps, Rollout, StatefulApp, StatelessWebApp,
+  UpdateStrategy, Volume,
+} from '../../../lib';
 import { NAMESPACE } from '../helpers/cluster';
 import { PULL } from './additional-workloads';
 import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
@@ -75,6 +78,7 @@ export function handwritten(): object[] {
 /** The same workloads from the library, which adopts the existing objects. */
 export function fromLibrary(): string {
   const chart = new Chart(new App(), 'adopted', { namespace: NAMESPACE });
+  PatternDefaults.of(chart).set({ strict: false });
   const program: ProgramProps = {
     image: LOAD_IMAGE, pull: PULL, command: COMMAND, security: { user: USER }, env: { MODE },
     lifecycle: { preStopSleep: Duration.seconds(5), drain: Duration.seconds(5) },

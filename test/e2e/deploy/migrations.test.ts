@@ -32,7 +32,7 @@ function synth(name: string, script = '', props: Partial<MigrationProps> = {}, a
     const note = 'create table if not exists runs (at timestamptz default now(), name text); insert into runs (name)';
     const command = ['sh', '-ec', `note() { psql "$URI" -qc "${note} values ('$1')"; }; note ${name}; ${script}`];
     new Migration(chart, 'migrate', {
-      image: PSQL_IMAGE, command, singleAttempt: true, before: [web(chart, program), worker(chart, program)],
+      image: PSQL_IMAGE, command, before: [web(chart, program), worker(chart, program)],
       lifecycle: { shutdownTimeout: Duration.seconds(1) }, resources: { cpu: '20m' }, ...props,
     }).connectTo(database, { env: { URI: 'uri' } });
     add?.(chart);
@@ -120,7 +120,7 @@ scenario('a pod that is deleted while it waits for its image is replaced', async
 });
 
 scenario('a faulty version with retries never starts again after Ctrl-C and a correction', async () => {
-  synth('retried', 'echo it fails; exit 1', { singleAttempt: false });
+  synth('retried', 'echo it fails; exit 1', { retries: 6 });
   await interruptAt('migrate | it fails');
 
   await synth('corrected').succeeds();
@@ -129,7 +129,7 @@ scenario('a faulty version with retries never starts again after Ctrl-C and a co
 });
 
 scenario('the next version starts after the end of a running command, which gets no retry', async () => {
-  synth('long', 'echo started; sleep 90; note long-end; exit 1', { singleAttempt: false });
+  synth('long', 'echo started; sleep 90; note long-end; exit 1', { retries: 6 });
   await interruptAt('migrate | started');
 
   expect(await synth('next').succeeds()).toContain('the apply waits for its end');

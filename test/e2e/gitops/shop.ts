@@ -1,9 +1,9 @@
 // The app of these scenarios. The last release synthesises it too, so it uses only what that has.
 import { Chart, Duration, Size, YamlOutputType } from 'cdk8s';
 import {
-  BootstrapJob, ClaimRetention, DatabaseEngine, Edition, FileSource, Health, ImagePullPolicy, KeyValueEngine,
-  KeyValueStore, Metrics, Migration, OneOffJob, Ordering, PatternApp, PatternDefaults, PostgresImage, PostgresVersion,
-  ReplicatedDatabase, RunOnceProps, Stage, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
+  BootstrapJob, ClaimRetention, DatabaseEngine, FileSource, Health, ImagePullPolicy, KeyValueEngine,
+  KeyValueStore, Metrics, Migration, Ordering, PatternApp, PatternDefaults, PostgresImage, PostgresVersion,
+  ReplicatedDatabase, Stage, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
 } from '../../../lib';
 import { NAMESPACE } from '../helpers/cluster';
 import { STORE_SECRET, backupStore } from '../helpers/object-store';
@@ -23,9 +23,6 @@ export interface Shop {
   readonly hasWriter?: boolean;
   readonly ordering?: 'argoCd' | 'flux';
   readonly lacksNamespace?: boolean;
-  readonly lacksEdition?: boolean;
-  /** Adds a `OneOffJob`, and gives these props to it and to the migration. */
-  readonly jobs?: Record<'import' | 'migrate', Partial<RunOnceProps>>;
   /** A variable and a file of the web app. */
   readonly region?: string;
   readonly text?: string;
@@ -83,7 +80,7 @@ function addDatabase(chart: Chart, shop: Shop): ReplicatedDatabase {
 }
 
 function addApp(chart: Chart, migrations: Chart, orders: ReplicatedDatabase, shop: Shop): void {
-  const { version, isImageMissing, ordering, jobs, region = 'north', text = `version ${version}` } = shop;
+  const { version, isImageMissing, ordering, region = 'north', text = `version ${version}` } = shop;
   const image = isImageMissing
     ? { image: 'registry.invalid/shop:3.0.0', imagePull: { policy: ImagePullPolicy.NEVER } }
     : { image: APP_IMAGES[Math.min(version - 1, 1)] };
@@ -104,10 +101,8 @@ function addApp(chart: Chart, migrations: Chart, orders: ReplicatedDatabase, sho
     // with sync waves, the BootstrapJob needs no order
     before: ordering === 'argoCd' ? [web] : [web, seed],
     ordering: ordering && Ordering[ordering](),
-    ...jobs?.migrate,
   });
   [web, seed, migrate].forEach((client) => client.connectTo(orders, URL));
-  if (jobs) new OneOffJob(chart, 'import', { ...SMALL, ...image, command: ['true'], ...jobs.import });
 }
 
 function addValkey(chart: Chart, orders: ReplicatedDatabase, { hibernate, hasWriter }: Shop): void {
@@ -124,8 +119,7 @@ export function synthShop(outdir: string, shop: Shop): void {
   const hasFolders = shop.ordering === 'flux';
   const yamlOutputType = hasFolders ? YamlOutputType.FOLDER_PER_CHART_FILE_PER_RESOURCE : undefined;
   const app = new PatternApp({ outdir, yamlOutputType });
-  const edition = shop.lacksEdition ? undefined : Edition.V2027;
-  PatternDefaults.of(app).set({ edition, stage: Stage.DEVELOPMENT, strict: false });
+  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT, strict: false });
   if (hasFolders) PatternDefaults.of(app).set({ separatePrograms: false });
   if (shop.members === 1) PatternDefaults.of(app).acknowledge('single-member', 'it is scaled up later');
   const [apps, data = apps, migrations = apps] = ['shop', ...hasFolders ? ['shop-database', 'shop-migration'] : []]

@@ -24,7 +24,7 @@ export function describeUpdate(tool: Tool): void {
   const [delivery, writes] = [new Delivery(tool), new Writes()];
   const shop: Shop = { version: 1, members: 1, backups: newPrefix(), hasValkey: true, hasWriter: true };
 
-  scenario('the update from the last release loses no write, and runs no Job again', async () => {
+  scenario('the update from the last release loses no write, and repeats only the migration', async () => {
     await installStoreSecret();
     await delivery.commit((dist) => synthWithLastRelease(dist, shop));
     await delivery.expectHealthy();
@@ -35,7 +35,7 @@ export function describeUpdate(tool: Tool): void {
 
     await delivery.expectHealthy();
     await writes.expectMore();
-    await expectRuns([1]);
+    await expectRuns([1, 1]);
     expect(await persistentObjects()).toEqual(before);
     delivery.print(`the update: healthy, with all ${await writes.expectNoneLost()} writes`);
   });

@@ -96,9 +96,9 @@ describe('other pods', () => {
     expect(await run(RUBY_TEMPFILE)).toBe('/dev/shm');
   });
 
-  test('have them in a Job with rerunOnUpgrade', async () => {
+  test('have them in a Job', async () => {
     const { job } = await deploy((chart) =>
-      new OneOffJob(chart, 'seed', { image: imageOf('ruby'), command: sh(`${RUBY_TEMPFILE} && whoami`), rerunOnUpgrade: true }));
+      new OneOffJob(chart, 'seed', { image: imageOf('ruby'), command: sh(`${RUBY_TEMPFILE} && whoami`) }));
 
     await kubectl(['wait', '--for=condition=Complete', `job/${job.toJson().metadata.name}`, '--timeout=60s']);
   });
@@ -116,12 +116,12 @@ describe('other pods', () => {
     expect(await run('echo $KEY')).toMatch(/^[0-9a-f]{64}$/);
   });
 
-  test('wait for a migration with rerunOnUpgrade, also for its next version', async () => {
+  test('wait for a migration, also for its next version', async () => {
     const apps = async () => (await list('pods', 'app.kubernetes.io/instance=runtime'))
       .map(({ status }) => status.containerStatuses?.[0].state.waiting?.reason ?? status.phase).sort().join();
     const migrating = (script: string) => (chart: Chart) => {
       const before = [aWorker(chart, idle('ruby'))];
-      new Migration(chart, 'migrate', { image: imageOf('ruby'), command: sh(script), before, retries: 0, rerunOnUpgrade: true })
+      new Migration(chart, 'migrate', { image: imageOf('ruby'), command: sh(script), before })
         .networkPolicy.allowTo(Peer.pods({ app: 'database' }), [5432]);
     };
     await start(migrating(RUBY_TEMPFILE));

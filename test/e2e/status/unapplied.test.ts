@@ -2,13 +2,14 @@
 // @needs monitoring-definitions
 // @set-up updates/set-up.ts
 import { isDeepStrictEqual } from 'node:util';
-import { App, Chart } from 'cdk8s';
+import { Chart } from 'cdk8s';
 import { unappliedField } from '../../../lib/analysis/status';
 import { stored } from '../../../lib/analysis/updates';
 import { everything } from '../../everything';
 import { OUTSIDE, tryKubectl } from '../helpers/cluster';
+import { newApp, objectsIn } from '../helpers/new-app';
 
-const MANIFESTS: any[] = everything(new Chart(new App(), 'all', { namespace: OUTSIDE })).toJson();
+const MANIFESTS: any[] = objectsIn(everything(new Chart(newApp(), 'all', { namespace: OUTSIDE })));
 
 /** Each copy of a value that lacks one field or item, or has one other value, with its path. */
 function* edits(value: any, path = ''): Generator<[string, any]> {

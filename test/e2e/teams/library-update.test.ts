@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RELEASES } from '../../released/release';
-import { NAMESPACE, exec, get, list } from '../helpers/cluster';
+import { NAMESPACE, exec, get } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { deleteObjects, firstBackup, installStoreSecret, newPrefix, runBackupJob } from '../helpers/object-store';
 import { inRelease } from '../helpers/previous-version';
@@ -14,13 +14,12 @@ import { scenario } from '../helpers/scenario';
 
 const [folder, prefix] = [mkdtempSync(join(tmpdir(), 'update-')), newPrefix()];
 const sql = (query: string) => exec('service/orders-primary', ['psql', '-Atc', query, 'orders']);
-const members = async () => (await list('pods', 'role')).map(({ metadata }) => metadata.uid);
 let rows = 0;
 
-function synth(tree: string, name: string, defaults: object = {}): void {
+function synth(tree: string, name: string): void {
   const program = `const { Chart, Size } = require('cdk8s'), lib = require('./lib');
     const app = new lib.PatternApp({ outdir: '${join(folder, name)}' });
-    lib.PatternDefaults.of(app).set(${JSON.stringify({ separatePrograms: true, ...defaults })});
+    lib.PatternDefaults.of(app).set({ separatePrograms: true });
     new lib.ReplicatedDatabase(new Chart(app, 'shop', { namespace: '${NAMESPACE}' }), 'orders', {
       engine: lib.DatabaseEngine.postgresql({ version: lib.PostgresVersion.V18 }),
       storage: { size: Size.gibibytes(10) }, resources: { cpu: '200m' },
@@ -43,7 +42,6 @@ describe('a database with backups of the last release', () => {
   beforeAll(async () => {
     inRelease(RELEASES[RELEASES.length - 1], (tree) => synth(tree, 'before'));
     synth(join(__dirname, '../../..'), 'now');
-    synth(join(__dirname, '../../..'), 'edition', { edition: '2027' });
     await installStoreSecret();
     await deploy('before');
   });
@@ -53,15 +51,8 @@ describe('a database with backups of the last release', () => {
     await deploy('now');
 
     expect(await runBackupJob('operations', 'drill')).toContain('drill succeeded');
-  });
-
-  scenario('moves its reports to the ConfigMap with the edition, and restarts no member', async () => {
-    const before = await members();
-
-    await deploy('edition');
-
+    // without an edition, 0.6.0 had this report in an annotation
     expect((await get('configmap/orders-status')).data).toMatchObject({ 'counted-members': '3/3' });
-    expect(await members()).toEqual(before);
   });
 
   scenario('backs up after a revert', async () => {

@@ -63,12 +63,6 @@ describe('a team with only the ClusterRole admin', () => {
   beforeAll(() => Promise.all([team.logIn(), installStoreSecret()]));
   afterAll(() => deleteObjects(prefix).finally(() => team.close()));
 
-  scenario('gets the way out without the edition', async () => {
-    team.synth((chart) => build(chart, []), { edition: undefined });
-
-    expect(await team.run(2, 'deploy', team.dist)).toContain('Set edition or namespaceAdmin');
-  });
-
   scenario('deploys, and gets a first backup from a pod that is removed afterwards', async () => {
     team.synth((chart) => build(chart, ['sales']));
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Chart } from 'cdk8s';
-import { Edition, PatternApp, PatternDefaults, PatternDefaultsProps } from '../../../lib';
+import { PatternApp, PatternDefaults, PatternDefaultsProps } from '../../../lib';
 import { NAMESPACE, kubectl, run } from '../helpers/cluster';
 
 const USER = 'e2e-developer';
@@ -24,7 +24,7 @@ export class Team {
   synth(build: (chart: Chart) => unknown, defaults: PatternDefaultsProps = {}): void {
     rmSync(this.dist, { recursive: true, force: true });
     const app = new PatternApp({ outdir: this.dist });
-    PatternDefaults.of(app).set({ edition: Edition.V2027, strict: false, ...defaults });
+    PatternDefaults.of(app).set({ strict: false, ...defaults });
     build(new Chart(app, 'team', { namespace: NAMESPACE }));
     app.synth();
   }

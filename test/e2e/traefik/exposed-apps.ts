@@ -18,7 +18,7 @@ const named = (name: string) => ({ name, host: hostOf(name) });
 export function exposedApps(release: string): string {
   const app = new PatternApp();
   const cluster = ClusterProfile.of({ ingressController: IngressController.traefik(), gatewayController: GatewayController.traefik() });
-  PatternDefaults.of(app).set({ cluster });
+  PatternDefaults.of(app).set({ cluster, strict: false });
   const chart = new Chart(app, 'exposed', { namespace: NAMESPACE });
   createGateway(chart);
   createEcho(chart);

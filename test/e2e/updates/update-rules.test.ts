@@ -2,6 +2,7 @@
 // @needs main readme postgresql-17
 // @set-up updates/set-up.ts
 import { App, Chart } from 'cdk8s';
+import { PatternDefaults } from '../../../lib';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { folderWith, invoke } from '../../cli/invoke';
@@ -95,6 +96,7 @@ describe.each([['client', []], ['server', ['--server-side']]])('with a %s-side a
 
   test('the constructs have no changes after an apply and a manual restart', async () => {
     const chart = new Chart(new App(), side, { namespace: OUTSIDE });
+    PatternDefaults.of(chart).set({ strict: false, separatePrograms: false });
     const [api, orders] = [aWebApp(chart, { autoscaling: { maxReplicas: 5 }, resources: { cpu: '500m' } }), aDatabase(chart)];
     [api, aMigration(chart, { before: [api] }), aScheduledJob(chart), aStatefulApp(chart)].forEach((client) => client.connectTo(orders));
     aBroker(chart, undefined, { engine: rabbitmq() });

@@ -6,13 +6,13 @@ import { PatternDefaults, ReplicatedDatabaseProps } from '../../../lib';
 import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { INTERPRETER } from '../../../lib/engines/mysql/image';
 import { aStore } from '../../backup/given';
-import { aChart, aDatabase, mysql, objectsOf } from '../../given';
+import { aLenientChart, aDatabase, mysql, objectsOf } from '../../given';
 import { inFolder } from '../../output';
 
 const small = { memory: Size.mebibytes(64) };
 
 function containersWith(props: Partial<ReplicatedDatabaseProps>, defaults?: object): any[] {
-  const chart = aChart();
+  const chart = aLenientChart();
   if (defaults) PatternDefaults.of(chart).set(defaults);
   aDatabase(chart, { engine: mysql(), backup: { store: aStore() }, ...props });
   return objectsOf(chart).flatMap((object) => containersOf(podTemplateOf(object)?.spec));

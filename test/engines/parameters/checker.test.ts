@@ -1,5 +1,4 @@
 import type { Chart } from 'cdk8s';
-import { PatternDefaults } from '../../../lib';
 import { Check } from '../../../lib/core';
 import { ParameterChecker } from '../../../lib/engines';
 import { MYSQL_PARAMETERS } from '../../../lib/engines/mysql/parameter-check';
@@ -11,7 +10,7 @@ import { RABBITMQ_PARAMETERS } from '../../../lib/engines/rabbitmq/parameter-che
 import { TABLE as RABBITMQ_TABLE } from '../../../lib/engines/rabbitmq/parameters';
 import { VALKEY_PARAMETERS } from '../../../lib/engines/valkey/parameters';
 import { OPERATOR_POOLER_PARAMETERS, POOLER_PARAMETERS } from '../../../lib/replicated/pooler';
-import { aBroker, aChart, aDatabase, mysql, objectsOf, rabbitmq, warningsOf } from '../../given';
+import { aBroker, aChart, aLenientChart, aDatabase, mysql, objectsOf, rabbitmq, warningsOf } from '../../given';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
 import { renewed, writeTable } from './table-writer';
 
@@ -51,15 +50,14 @@ describe('an unknown name', () => {
     ['MySQL', (chart) => aDatabase(chart, { engine: mysql({ future_option: '7' }) }), 'future_option=7'],
     ['RabbitMQ', (chart) => aBroker(chart, undefined, { engine: rabbitmq({ parameters: { future_option: '7' } }) }, 'orders'), 'future_option = 7'],
   ])('reaches %s with a warning', (product, create, line) => {
-    const chart = aChart();
+    const chart = aLenientChart();
     create(chart);
     const warnings = warningsOf(() => expect(JSON.stringify(objectsOf(chart))).toContain(line));
     expect(warnings).toEqual([expect.stringContaining(`future_option isn't among the known parameters of ${product}`)]);
   });
 
-  test('of CloudNativePG\'s pooler fails no strict program', () => {
-    const chart = aChart();
-    PatternDefaults.of(chart).set({ strict: true });
+  test('of CloudNativePG\'s pooler is a warning, because the pooler may be newer', () => {
+    const chart = aLenientChart();
     anOperatorDatabase(chart, { pooler: { parameters: { max_client_conns: '5', auth_type: 'md5' } } });
     expect(warningsOf(() => objectsOf(chart))).toEqual([expect.stringContaining('did you mean \'max_client_conn\'?')]);
   });

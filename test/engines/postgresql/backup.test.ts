@@ -37,12 +37,11 @@ describe('backups of PostgreSQL', () => {
     expect(template({ backup: { store }, restoreFrom: { ...source, standby: true } })).toEqual(template({ backup: { store, path: 'new' }, restoreFrom: source }));
   });
 
-  test('warn of a bucket with a dot in a host name', () => {
-    const warn = jest.spyOn(console, 'warn').mockImplementation();
+  test('reject a bucket with a dot in a host name', () => {
     const bucket = { bucket: 'acme.backups', region: 'eu-central-1', credentials, cidrs: ['192.0.2.0/24'] };
-    [undefined, false].forEach((pathStyle) => files({ backup: { store: BackupStore.s3({ ...bucket, pathStyle }) } }));
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('pgBackRest refuses the bucket \'acme.backups\'')]]);
-    warn.mockRestore();
+    const withStyle = (pathStyle?: boolean) => () => files({ backup: { store: BackupStore.s3({ ...bucket, pathStyle }) } });
+    expect(withStyle()).not.toThrow();
+    expect(withStyle(false)).toThrow('pgBackRest refuses the bucket \'acme.backups\'');
   });
 
   test.each<[string, Props]>([

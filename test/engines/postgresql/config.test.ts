@@ -1,16 +1,16 @@
 import { Size } from 'cdk8s';
 import { parse } from 'yaml';
 import { AppSecret, DatabaseEngine, Durability, PostgresImage, PostgresVersion, ReplicatedDatabaseProps, ServerTls } from '../../../lib';
-import { aChart, aDatabase, aWebApp, filesOf, objectOf, objectsOf, postgresql } from '../../given';
+import { aChart, aLenientChart, aDatabase, aWebApp, filesOf, objectOf, objectsOf, postgresql } from '../../given';
 
 /** The Patroni configuration of a database with these props. */
 function patroniOf(props: Partial<ReplicatedDatabaseProps> = {}): any {
-  return parse(filesOf(aDatabase(aChart(), props), 'orders', 'patroni')['patroni.yml']);
+  return parse(filesOf(aDatabase(aLenientChart(), props), 'orders', 'patroni')['patroni.yml']);
 }
 
 /** The settings that the controller applies. */
 function controllerSettings(props: Partial<ReplicatedDatabaseProps> = {}): any {
-  return JSON.parse(objectOf(aDatabase(aChart(), props), 'ConfigMap', 'orders-controller').data['want.json']);
+  return JSON.parse(objectOf(aDatabase(aLenientChart(), props), 'ConfigMap', 'orders-controller').data['want.json']);
 }
 
 const LOCAL_RULES = ['local all all peer', 'local replication replicator peer map=patroni'];
@@ -141,7 +141,7 @@ describe('certificates from a Secret', () => {
 });
 
 describe('the permissions of Patroni', () => {
-  const { rules } = objectOf(aDatabase(aChart()), 'Role', 'orders');
+  const { rules } = objectOf(aDatabase(aLenientChart()), 'Role', 'orders');
 
   test('allow only Patroni\'s ConfigMaps and the members\' own pods', () => {
     const named = rules.filter(({ resourceNames }: any) => resourceNames);
@@ -183,7 +183,7 @@ describe('the settings of the controller', () => {
 
 describe('maximumReplicaLag', () => {
   const readiness = (maximumReplicaLag?: Size): string =>
-    objectOf(aDatabase(aChart(), { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, maximumReplicaLag }) }), 'StatefulSet', 'orders')
+    objectOf(aDatabase(aLenientChart(), { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, maximumReplicaLag }) }), 'StatefulSet', 'orders')
       .spec.template.spec.containers[0].readinessProbe.httpGet.path;
 
   test('a replica with a higher lag isn\'t ready, and the primary doesn\'t depend on the replicas', () => {

@@ -1,13 +1,13 @@
 import { Size } from 'cdk8s';
 import { parse } from 'yaml';
 import { DatabaseEngine, PostgresImage, PostgresVersion, PostgresqlEngineProps } from '../../../lib';
-import { aChart, aDatabase, filesOf, objectOf } from '../../given';
+import { aLenientChart, aDatabase, filesOf, objectOf } from '../../given';
 
 type Props = Partial<PostgresqlEngineProps>;
 
 function render(props: Props) {
   const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, ...props });
-  const database = aDatabase(aChart(), { engine, databases: [{ name: 'a' }, { name: 'b' }], resources: { memory: Size.gibibytes(1) } });
+  const database = aDatabase(aLenientChart(), { engine, databases: [{ name: 'a' }, { name: 'b' }], resources: { memory: Size.gibibytes(1) } });
   const files = filesOf(database, 'orders', 'patroni');
   const { postgresql, bootstrap } = parse(files['patroni.yml']);
   return {

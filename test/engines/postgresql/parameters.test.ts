@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import { parse } from 'yaml';
 import { CloudNativePgDatabase, DatabaseEngine, PostgresVersion, Resources } from '../../../lib';
 import { splitParameters } from '../../../lib/engines/postgresql/tuning';
-import { aChart, aDatabase, filesOf, objectOf, objectsOf, postgresql, warningsOf } from '../../given';
+import { aChart, aDatabase, aLenientChart, filesOf, objectOf, objectsOf, postgresql, warningsOf } from '../../given';
 
 /** The local parameters of the members. */
 function parametersOf(resources: Resources = {}, parameters?: { [name: string]: string }): { [name: string]: string } {
@@ -94,7 +94,7 @@ describe('custom parameters', () => {
 
 test.each([[1, '1000', 1], [1, '500', 0], [4, '1000', 0]])('%d GiB with %s connections cause %d warnings', (gibibytes, limit, count) => {
   const resources = { memory: Size.gibibytes(gibibytes) };
-  const database = aDatabase(aChart(), { resources, engine: postgresql({ max_connections: limit }) });
+  const database = aDatabase(aLenientChart(), { resources, engine: postgresql({ max_connections: limit }) });
 
   expect(warningsOf(() => objectsOf(database))).toEqual(Array(count).fill(expect.stringContaining('add a pooler')));
 });

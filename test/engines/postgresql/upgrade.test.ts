@@ -3,7 +3,7 @@ import { rollbackOf } from '../../../lib/analysis/deploy';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { deployed } from '../../analysis/deploy/given';
 import { aStore } from '../../backup/given';
-import { aChart, objectOf, objectsOf, warningsOf } from '../../given';
+import { aLenientChart, objectOf, objectsOf, warningsOf } from '../../given';
 import { sampleOf } from '../../sweep';
 import { database, testRejected } from '../../wrong-inputs/table';
 
@@ -12,7 +12,7 @@ const UPGRADE = { version: V18, upgradeFrom: V17 };
 const image = (major: number) => PostgresImage.of({ image: `ghcr.io/acme/postgres:${major}.1`, user: 999, programs: `/opt/${major}/bin` });
 const cluster = (engine: PostgresqlEngineProps, props: Partial<ReplicatedDatabaseProps> = {}) =>
   database({ engine: DatabaseEngine.postgresql(engine), ...props });
-const podOf = (engine: PostgresqlEngineProps) => objectOf(cluster(engine)(aChart()), 'StatefulSet', 'orders').spec.template.spec;
+const podOf = (engine: PostgresqlEngineProps) => objectOf(cluster(engine)(aLenientChart()), 'StatefulSet', 'orders').spec.template.spec;
 
 describe('the members of a major upgrade', () => {
   test.each<[string, PostgresqlEngineProps, string, string]>([
@@ -33,7 +33,7 @@ describe('the members of a major upgrade', () => {
 
 describe('diff and deploy', () => {
   const findings = (before: PostgresqlEngineProps, after: PostgresqlEngineProps, members = 3) =>
-    analyzeUpdate(objectsOf(cluster(before, { members })(aChart())), objectsOf(cluster(after, { members })(aChart()))).findings
+    analyzeUpdate(objectsOf(cluster(before, { members })(aLenientChart())), objectsOf(cluster(after, { members })(aLenientChart()))).findings
       .filter(({ rule, severity }) => ['major-version', 'irreversible'].includes(rule) || severity === 'error')
       .map(({ severity, rule, message, solution }) => `${severity} ${rule}: ${message}: ${solution}`);
 

@@ -4,7 +4,7 @@ import {
   RabbitmqVersion, RabbitmqVirtualHost, ServerTls,
 } from '../../../lib';
 import { WARNING } from '../../../lib/core';
-import { aChart, filesOf, objectOf, rabbitmq, warningsOf } from '../../given';
+import { aChart, filesOf, objectOf, rabbitmq } from '../../given';
 
 type Props = Partial<RabbitmqEngineProps>;
 
@@ -112,16 +112,11 @@ describe('synthesis', () => {
     [queue({ maxPriority: 32 }), `${Q}.maxPriority is 32, but quorum queues have priorities up to 31`],
     [{ ...queue({ maxPriority: 5 }), ...V4_2 }, `${Q}.maxPriority is 5, but quorum queues of RabbitMQ 4.2 have only two priorities`],
     [queue({ queueType: STREAM, maxPriority: 5 }), `${Q} is a stream, which has no maxPriority`],
-  ])('rejects %j', (props, error) => {
-    expect(() => aBroker(props)).toThrow(error);
-  });
-
-  test.each<[Props, string]>([
     [inRoot({ maxQueues: 1, queues: [{ name: 'a' }, { name: 'b' }] }), 'virtualHosts[0].maxQueues is 1, but 2 queues are declared: raise it'],
     [queue({ queueType: CLASSIC, deliveryLimit: 5, deadLetterExchange: 'amq.direct' }), `${Q}.deliveryLimit is 5, but classic queues don't count deliveries`],
     [policy({ 'ha-mode': 'all' }), `${P} has 'ha-mode', but RabbitMQ 4.0 removed mirrored queues`],
     [policy({ 'message-ttl': '9' }), `${P}: message-ttl must be a whole number of at least 0, got '9'`],
-  ])('warns of %j, with which the broker still runs', (props, message) => {
-    expect(warningsOf(() => config(props))).toEqual([expect.stringContaining(message)]);
+  ])('rejects %j', (props, error) => {
+    expect(() => aBroker(props)).toThrow(error);
   });
 });

@@ -5,7 +5,7 @@ import {
   AppSecret, Durability, KeyValueStoreProps, Metrics, ServerTls, ValkeyEngineProps, ValkeyPurpose, ValkeyVersion,
 } from '../../../lib';
 import { aStore } from '../../backup/given';
-import { aChart, aKeyValueStore, aWebApp, filesOf, objectOf, valkey, warningsOf } from '../../given';
+import { aLenientChart, aKeyValueStore, aWebApp, filesOf, objectOf, valkey, warningsOf } from '../../given';
 
 type Engine = Partial<ValkeyEngineProps>;
 type Props = Partial<KeyValueStoreProps>;
@@ -14,7 +14,7 @@ const TLS = ServerTls.fromSecret(AppSecret.existing('jobs-tls', ['tls.crt', 'tls
 const CACHE = { purpose: ValkeyPurpose.CACHE };
 const MEBIBYTE = 2 ** 20;
 
-const build = (engine: Engine = {}, props: Props = {}) => aKeyValueStore(aChart(), { engine: valkey(engine), ...props });
+const build = (engine: Engine = {}, props: Props = {}) => aKeyValueStore(aLenientChart(), { engine: valkey(engine), ...props });
 const configOf = (engine?: Engine, props?: Props) => JSON.parse(filesOf(build(engine, props), 'jobs', 'member')['config.json']);
 const templateOf = (engine?: Engine, props?: Props) => objectOf(build(engine, props), 'StatefulSet', 'jobs').spec.template;
 
@@ -89,7 +89,7 @@ describe('a change restarts the members only if the server can\'t apply it', () 
 describe('clients', () => {
   const bindingOf = (connect: (store: ReturnType<typeof build>) => any, name: string, engine?: Engine, props?: Props) => {
     const store = build(engine, props);
-    aWebApp(store.node.scope!).connectTo(connect(store));
+    aWebApp(store.node.scope!).connectTo(connect(store), { proxy: false });
     const secrets = JSON.parse(objectOf(store, 'ConfigMap', 'jobs-credentials').data['secrets.json']);
     const { egress } = objectOf(store, 'NetworkPolicy', 'api').spec;
     const ports = egress.filter(({ to }: any) => JSON.stringify(to).includes('key-value-store')).flatMap((rule: any) => rule.ports);

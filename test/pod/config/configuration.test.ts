@@ -1,7 +1,7 @@
 import { ApiObject, Chart, JsonPatch } from 'cdk8s';
 import { AppConfig, AppConfigProps, AppSecret, FileSource, PatternApp, PodField, RandomSecret, StatelessWebAppProps, Variable } from '../../../lib';
 import { objectOf, objectsOf } from '../../declared';
-import { HOME, aChart, aDatabase, aWebApp } from '../../given';
+import { HOME, aChart, aLenientChart, aDatabase, aWebApp } from '../../given';
 import { brokenReferences } from '../../../lib/replicated/references';
 
 const FILES = 'test/pod/config/files';
@@ -126,7 +126,7 @@ describe('changes of configuration', () => {
 
   test('replace the pods after a patch of the ConfigMap', () => {
     const warned = jest.spyOn(console, 'warn').mockImplementation();
-    const app = aWebApp(aChart(), { files: { '/etc/a': FileSource.text('a') } });
+    const app = aWebApp(aLenientChart(), { files: { '/etc/a': FileSource.text('a') } });
     const before = objectOf(app, 'Deployment', 'api').spec.template;
     ApiObject.of(app.node.findChild('Files')).addJsonPatch(JsonPatch.replace('/data/etc_a', 'b'));
     expect(objectOf(app, 'Deployment', 'api').spec.template).not.toEqual(before);

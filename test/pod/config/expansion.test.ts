@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { AppConfig, Connection, EnvFrom, Health, Patch, PodField, Variable, WorkerProps } from '../../../lib';
 import { escapeDollars, escapeReferences } from '../../../lib/pod/config';
-import { aChart, aDatabase, aWorker, objectsOf, printed } from '../../given';
+import { aChart, aLenientChart, aDatabase, aWorker, objectsOf, printed } from '../../given';
 import { podOf } from '../given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
@@ -35,7 +35,7 @@ describe('a program receives', () => {
   });
 
   test('one dollar for a shell variable that is escaped for Kubernetes, with a warning', () => {
-    const { args } = podOf(aWorker(aChart(), { command: ['/bin/sh', '-ec'], args: ['echo $$A "$${A}" $$ pa$$word'] })).containers[0];
+    const { args } = podOf(aWorker(aLenientChart(), { command: ['/bin/sh', '-ec'], args: ['echo $$A "$${A}" $$ pa$$word'] })).containers[0];
 
     expect(expand(args[0])).toBe('echo $A "${A}" $$ pa$$word');
     expect(warn).toHaveBeenCalledTimes(1);
@@ -62,20 +62,20 @@ describe('a reference', () => {
     [{ env: { HOTS: '$(HOTS):a' } }, 'mailer', ''],
     [{ env: { HOTS: 'a' }, sidecars: [{ name: 'proxy', image: 'proxy:1', command: ['$(HOTS)'] }] }, 'proxy', ''],
   ])('that nothing defines causes a warning: %j', (props, container, nearest) => {
-    objectsOf(aWorker(aChart(), props));
+    objectsOf(aWorker(aLenientChart(), props));
 
     expect(warn).toHaveBeenCalledWith(printed(`[shop/mailer] the container '${container}' refers to $(HOTS), but has no such variable `
       + `(those of the image don't count): ${nearest}define it, or write $$(HOTS) for the text itself`, 'undefined-variable'));
   });
 
   test('causes no warning if it is likely a command of a shell', () => {
-    objectsOf(aWorker(aChart(), { args: ['$(db_host) $(hostname) $(date +%F) $((N + 1)) $$(A) $(KUBERNETES_SERVICE_HOST)'] }));
+    objectsOf(aWorker(aLenientChart(), { args: ['$(db_host) $(hostname) $(date +%F) $((N + 1)) $$(A) $(KUBERNETES_SERVICE_HOST)'] }));
 
     expect(warn.mock.calls).toEqual([[expect.stringContaining('refers to $(db_host)')]]);
   });
 
   test('can be defined by a later connection, a patch or envFrom', () => {
-    const chart = aChart();
+    const chart = aLenientChart();
     const worker = aWorker(chart, { args: ['$(PGHOST) $(PATCHED) $(A_B)'], envFrom: [EnvFrom.configMap('a', { prefix: 'A_' })] });
     worker.connectTo(aDatabase(chart), { env: { PGHOST: 'host' } });
     Patch.of(worker.deployment).merge({ spec: { template: { spec: { containers: [{ name: 'mailer', env: [{ name: 'PATCHED', value: 'a' }] }] } } } });

@@ -2,13 +2,13 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
 import { AppConfig, AppSecret, FileSource } from '../../../lib';
-import { aBroker, aChart, aOneOffJob, aWorker, objectsOf, rabbitmq } from '../../given';
+import { aBroker, aChart, aLenientChart, aOneOffJob, aWorker, objectsOf, rabbitmq } from '../../given';
 import { podOf } from '../given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
 beforeEach(() => warn.mockClear());
 
-const withFile = (path: string, text: string, noSecrets = {}) => () => aWorker(aChart(), { files: { [path]: FileSource.text(text) }, noSecrets });
+const withFile = (path: string, text: string, noSecrets = {}) => () => aWorker(aLenientChart(), { files: { [path]: FileSource.text(text) }, noSecrets });
 
 describe('the check for secrets in files', () => {
   test.each([
@@ -55,8 +55,8 @@ describe('the check for secrets in files', () => {
     expect(excused('/etc/ap')).toThrow('sets password');
   });
 
-  test('accepts an entry of noSecrets for a comment', () => {
-    expect(withFile('/etc/app.yaml', '# password: a', { password: 'an example' })).not.toThrow();
+  test('needs no entry of noSecrets for a comment', () => {
+    expect(withFile('/etc/app.yaml', '# password: a', { password: 'an example' })).toThrow('nothing called \'password\'');
   });
 });
 
@@ -85,7 +85,7 @@ describe('a file', () => {
     const secret = AppSecret.existing('ssh', ['id']);
     const files = { '/a': FileSource.secret(secret, 'id'), '/b': FileSource.secretFolder(secret, { optional: true, mode: 0o400 }) };
 
-    expect(podOf(aWorker(aChart(), { files })).volumes.slice(0, 2).map(({ secret: one }: any) => [one.optional, one.items[0].mode]))
+    expect(podOf(aWorker(aLenientChart(), { files })).volumes.slice(0, 2).map(({ secret: one }: any) => [one.optional, one.items[0].mode]))
       .toEqual([[undefined, undefined], [true, 0o400]]);
     expect(warn.mock.calls).toEqual([[expect.stringContaining('readable for the pod\'s fsGroup')]]);
   });

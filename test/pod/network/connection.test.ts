@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Connection, ExternalConnectionProps, IConnectable } from '../../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../../given';
+import { aChart, aLenientChart, aDatabase, aWebApp, objectOf, objectsOf } from '../../given';
 
 const tcp = (...ports: (number | string)[]) => ports.map((port) => ({ protocol: 'TCP', port }));
 const web = (instance: string) => ({ podSelector: { matchLabels: { 'app.kubernetes.io/instance': instance, 'app.kubernetes.io/component': 'web' } } });
@@ -13,7 +13,7 @@ function egressOf(policy: any): any[] {
 }
 
 describe('a connection between two apps', () => {
-  const chart = aChart();
+  const chart = aLenientChart();
   const [frontend, api] = [aWebApp(chart, {}, 'frontend'), aWebApp(chart, { port: 9000 }, 'api')];
   frontend.connectTo(api);
 
@@ -29,7 +29,7 @@ describe('a connection between two apps', () => {
 });
 
 describe('a connection between an app and a database', () => {
-  const chart = aChart();
+  const chart = aLenientChart();
   aWebApp(chart).connectTo(aDatabase(chart));
 
   test('the app can reach the server, but not Patroni', () => {
@@ -51,7 +51,7 @@ describe('a connection between an app and a database', () => {
 });
 
 describe('a connection between two namespaces', () => {
-  const shop = aChart('shop');
+  const shop = aLenientChart('shop');
   const site = new Chart(shop.node.root, 'site', { namespace: 'site' });
   const stock = aWebApp(shop, {}, 'stock');
   aWebApp(site, {}, 'pages').connectTo(stock);
@@ -68,7 +68,7 @@ describe('a connection between two namespaces', () => {
 
 describe('a connection to an external service', () => {
   const connected = (props: Partial<ExternalConnectionProps>, times = 1): any => {
-    const app = aWebApp(aChart());
+    const app = aWebApp(aLenientChart());
     for (let i = 0; i < times; i++) {
       app.connectTo(Connection.external({ host: 'pay.example.com', ports: [443], ...props }));
     }
@@ -98,16 +98,11 @@ describe('a connection to an external service', () => {
     expect(egressOf(connected({ host }))).toEqual([{ to: [{ ipBlock: { cidr } }], ports: tcp(443) }]);
   });
 
-  test('corrects a block that Kubernetes 1.36 and later reject, with a warning', () => {
+  test('rejects a block that Kubernetes 1.36 and later reject', () => {
     const app = aWebApp(aChart());
     const cidrs = ['192.168.0.5/24', '192.168.0.0/24', '::ffff:10.1.2.3/128'];
-    app.connectTo(Connection.external({ host: 'pay.example.com', ports: [443], cidrs }));
-    expect(egressOf(objectOf(app, 'NetworkPolicy', 'api'))).toEqual([{ to: [{ ipBlock: { cidr: '10.1.2.3/32' } }, { ipBlock: { cidr: '192.168.0.0/24' } }], ports: tcp(443) }]);
-    expect(app.node.metadata.map(({ data }) => data)).toEqual([
-      'Connection.external(): cidrs: Kubernetes 1.36 and later reject \'192.168.0.5/24\', so \'192.168.0.0/24\' is rendered, which means the same: '
-      + 'write that, or \'192.168.0.5/32\' for a single address',
-      'Connection.external(): cidrs: Kubernetes 1.36 and later reject \'::ffff:10.1.2.3/128\', so \'10.1.2.3/32\' is rendered, which means the same: write that',
-    ]);
+    expect(() => app.connectTo(Connection.external({ host: 'pay.example.com', ports: [443], cidrs })))
+      .toThrow(/write '192.168.0.0\/24', or '192.168.0.5\/32' for a single address\n.*write '10.1.2.3\/32'$/);
   });
 
   test('allows only the given blocks', () => {

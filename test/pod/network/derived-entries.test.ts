@@ -6,7 +6,7 @@ import {
   Peer, PostgresSslMode, Variable,
 } from '../../../lib';
 import {
-  aChart, aDatabase, aKeyValueStore, aMigration, aWebApp, filesOf, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
+  aChart, aLenientChart, aDatabase, aKeyValueStore, aMigration, aWebApp, filesOf, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
 } from '../../given';
 import { describeWithPython } from '../../python';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
@@ -97,7 +97,7 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
     expect(() => aWebApp(aTeam()).connectTo(target, { env })).toThrow(solution);
   });
 
-  test('restarts the app for another host, and runs no migration again', () => {
+  test('restarts the app for another host, and migrates its database', () => {
     const [before, after] = ['10.1.1.1', '10.1.1.2'].map((host) => {
       const chart = aTeam();
       const api = aWebApp(chart);
@@ -106,7 +106,7 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
       return { job: objectsOf(chart).find(({ kind }) => kind === 'Job'), app: objectOf(chart, 'Deployment', 'api') };
     });
 
-    expect(after.job).toEqual(before.job);
+    expect(after.job.metadata.name).not.toBe(before.job.metadata.name);
     expect(after.app.spec.template).not.toEqual(before.app.spec.template);
   });
 
@@ -128,7 +128,7 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
   });
 
   test('warns if its pods would reach any address', () => {
-    const api = aWebApp(aChart());
+    const api = aWebApp(aLenientChart());
     api.connectTo(managed, { env });
 
     expect(warningsOf(() => objectsOf(api))).toEqual([expect.stringContaining('set apiServer in PatternDefaults')]);

@@ -1,4 +1,4 @@
-import { AppSecret, Connection, Credentials, Edition, PatternDefaults } from '../../../lib';
+import { AppSecret, Connection, Credentials, PatternDefaults } from '../../../lib';
 import { crashed, running } from '../../analysis/status/failing-app';
 import { aChart, aDatabase, aWorker, objectOf } from '../../given';
 
@@ -9,17 +9,17 @@ const managed = (secret: AppSecret) => Connection.postgresql({
 const external = AppSecret.external('login', { store: 'vault', keys: { password: { key: 'a' } } });
 const existing = AppSecret.existing('login', ['password']);
 
-function workerWith(secret: AppSecret, edition?: Edition) {
+function workerWith(secret: AppSecret) {
   const chart = aChart();
-  PatternDefaults.of(chart).set({ edition, apiServer: { cidrs: ['10.96.0.1/32'] } });
+  PatternDefaults.of(chart).set({ apiServer: { cidrs: ['10.96.0.1/32'] } });
   const worker = aWorker(chart, { variables: { SAME: managed(secret).variable('uri') } });
   worker.connectTo(managed(secret), { env });
   return { chart, pod: worker.deployment.toJson().spec.template.spec };
 }
 
 describe('a derived uri', () => {
-  test('is rendered by the ExternalSecret of its password with the edition, so a restart reads the new one', () => {
-    const { chart, pod } = workerWith(external, Edition.V2027);
+  test('is rendered by the ExternalSecret of its password, so a restart reads the new one', () => {
+    const { chart, pod } = workerWith(external);
     const { data, mergePolicy } = objectOf(chart, 'ExternalSecret', 'login').spec.target.template;
     const sources = pod.containers[0].env.flatMap(({ valueFrom }: any) => valueFrom?.secretKeyRef ?? []);
     const uri = 'postgresql://a%20b:{{ index . "password" | urlquery | replace "+" "%20" }}@db.example.com:5432/a';
@@ -28,8 +28,8 @@ describe('a derived uri', () => {
     expect(sources.map(({ name, key }: any) => [name, data[key]])).toEqual([['login', uri], ['login', uri]]);
   });
 
-  test.each([[external, undefined], [existing, Edition.V2027]])('otherwise needs init (%#)', (secret, edition) => {
-    expect(workerWith(secret, edition).pod.initContainers).toHaveLength(1);
+  test('otherwise needs an init container', () => {
+    expect(workerWith(existing).pod.initContainers).toHaveLength(1);
   });
 });
 

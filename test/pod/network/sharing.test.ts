@@ -1,6 +1,6 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  AppSecret, Connection, Credentials, DatabaseEngine, DatabasePrivileges, Expose, Exposure, MessageBroker, Peer,
+  AppSecret, Connection, Credentials, DatabaseEngine, DatabasePrivileges, Expose, Exposure, MessageBroker, PatternDefaults, Peer,
   PostgresVersion, ScalingTrigger, ServerTls,
 } from '../../../lib';
 import { aDatabase, aKeyValueStore, aWebApp, aWorker, objectOf, objectsOf, rabbitmq, warningsOf } from '../../given';
@@ -33,6 +33,7 @@ describe('the owner of a shared connection', () => {
     const before = others();
 
     shared.allowClient('reports', 'sales');
+    if (port === 6379 || port === 5672) PatternDefaults.of(chart).acknowledge('shared-account-unlimited', 'one client');
 
     const rules = objectsOf(chart).flatMap(({ spec }) => spec?.ingress ?? [])
       .filter((rule) => JSON.stringify(rule).includes('sales'));
@@ -58,6 +59,7 @@ describe('the owner of a shared connection', () => {
     }],
   ])('is warned of the other keys in the Secret: %s', (key, connection) => {
     const chart = aTeam();
+    PatternDefaults.of(chart).set({ strict: false });
     connection(chart).allowClient('reports', 'sales');
 
     expect(/which also has ([\w-]+)/.exec(warningsOf(() => objectsOf(chart)).join())?.[1]).toBe(key);

@@ -124,16 +124,9 @@ describe('changed parameters of a StorageClass preset', () => {
 describe('the deprecated parameter performancePlus of Azure', () => {
   afterEach(() => jest.restoreAllMocks());
 
-  test('is rendered with the name that the driver supports, with a warning', () => {
-    const warn = jest.spyOn(console, 'warn').mockImplementation();
-    expect(classesOf(StorageClass.azureDisk({ parameters: { performancePlus: 'true' } })))
-      .toEqual(classesOf(StorageClass.azureDisk({ parameters: { enablePerformancePlus: 'true' } })));
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('disk.csi.azure.com rejects the parameter \'performancePlus\'')]]);
-  });
-
-  test('is rejected together with that name', () => {
-    expect(() => classesOf(StorageClass.azureDisk({ parameters: { performancePlus: 'true', enablePerformancePlus: 'false' } })))
-      .toThrow('the parameter \'performancePlus\' is deprecated, and \'enablePerformancePlus\' is given as well');
+  test('is rejected with the name that the driver supports', () => {
+    expect(() => classesOf(StorageClass.azureDisk({ parameters: { performancePlus: 'true' } })))
+      .toThrow('rejects the parameter \'performancePlus\': write \'enablePerformancePlus\'');
   });
 });
 

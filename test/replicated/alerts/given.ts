@@ -3,7 +3,7 @@ import {
   AppSecret, BackupStore, DatabaseEngine, MessageBroker, Metrics, MysqlVersion, PostgresVersion, ServerTls,
 } from '../../../lib';
 import { aStore } from '../../backup/given';
-import { aDatabase, aKeyValueStore, aStatefulApp, objectsOf, rabbitmq, valkey } from '../../given';
+import { aDatabase, aKeyValueStore, aStatefulApp, objectsOf, rabbitmq, valkey, withTestData } from '../../given';
 import { anOperatorDatabase } from '../cloudnative-pg/given';
 
 export const METRICS = Metrics.prometheus({ alertLabels: { team: 'payments' } });
@@ -35,7 +35,7 @@ export const SUBJECTS: Record<string, Create> = {
 
 /** Returns the groups of all PrometheusRules. */
 export function groupsOf(create: Create, namespace: string | undefined): { name: string; rules: any[] }[] {
-  const chart = new Chart(new App(), 'shop', { namespace });
+  const chart = new Chart(withTestData(new App()), 'shop', { namespace });
   create(chart);
   return objectsOf(chart).filter(({ kind }) => kind === 'PrometheusRule').flatMap(({ spec }) => spec.groups);
 }

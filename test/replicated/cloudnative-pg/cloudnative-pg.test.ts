@@ -5,7 +5,7 @@ import {
   VolumeAttributesClass,
 } from '../../../lib';
 import { CIDRS, aStore } from '../../backup/given';
-import { aChart, aDatabase, filesOf, objectOf, objectsOf } from '../../given';
+import { aChart, aLenientChart, aDatabase, filesOf, objectOf, objectsOf } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 import { OPERATOR_RELEASES } from '../../schemas/operator-resources';
 import { anOperatorDatabase, postgresqlWith, withAllObjects } from './given';
@@ -17,7 +17,7 @@ const TERMS = { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector
 const errorsOf = (object: any) => schemaErrors(object, KUBERNETES_MINORS[0]);
 
 /** Returns the spec of the first object of each kind. All objects must be valid for the published schemas. */
-function specs(props: Props, defaults?: PatternDefaultsProps, chart = aChart()): { [kind: string]: any } {
+function specs(props: Props, defaults?: PatternDefaultsProps, chart = aLenientChart()): { [kind: string]: any } {
   if (defaults) PatternDefaults.of(chart).set(defaults);
   const objects = objectsOf(anOperatorDatabase(chart, props));
   expect(objects.flatMap(errorsOf)).toEqual([]);

@@ -5,7 +5,7 @@ import {
 } from '../../../lib';
 import { networkOf, reaches } from '../../../lib/analysis/reachability';
 import { CIDRS, aStore } from '../../backup/given';
-import { aChart, aWorker, objectOf, objectsOf, warningsOf } from '../../given';
+import { aChart, aLenientChart, aWorker, objectOf, objectsOf, warningsOf } from '../../given';
 import { anOperatorDatabase, createdByOperator, postgresqlWith } from './given';
 
 type Props = Partial<CloudNativePgDatabaseProps>;
@@ -20,7 +20,7 @@ const stores = (own?: BackupStore, source?: BackupStore): Props =>
 const ofKind = (chart: Chart, wanted: string) => objectsOf(chart).filter(({ kind }) => kind === wanted);
 
 /** With egress by name, so that the token services cause no warning. */
-function chartWith(props: Props, chart = aChart()): Chart {
+function chartWith(props: Props, chart = aLenientChart()): Chart {
   EgressByName.of(chart).useCilium();
   anOperatorDatabase(chart, props);
   return chart;
@@ -84,7 +84,7 @@ describe('pruning', () => {
   const external = (name: string, ...keys: string[]) =>
     AppSecret.external(name, { store: 'vault', keys: Object.fromEntries(keys.map((key) => [key, { key: name }])) });
   const kept = (props: Props) => {
-    const [chart, credentials] = [aChart(), external('keys', 'access-key-id', 'secret-access-key')];
+    const [chart, credentials] = [aLenientChart(), external('keys', 'access-key-id', 'secret-access-key')];
     // another construct creates the shared ExternalSecret
     aWorker(chart, { envFrom: [EnvFrom.secret(credentials), EnvFrom.secret(external('other', 'key'))] });
     return objectsOf(chartWith({

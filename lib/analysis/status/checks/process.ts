@@ -118,8 +118,7 @@ function userName(context: ContainerContext): Solution[] {
   if (!userOf(context) || mountsIn(context).some(({ path }) => path === '/etc/passwd')) {
     return [];
   }
-  const ofJob = context.workload.kind === 'Job' ? ', with runtimeDefaults: true in a Migration or OneOffJob' : '';
-  return [setProp(context, 'security.passwdFile', 'true', advice + ofJob)];
+  return [setProp(context, 'security.passwdFile', 'true', advice)];
 }
 
 function apiAccess(context: ContainerContext): Solution[] {

@@ -1,5 +1,4 @@
 import { KubeObject, typeOf } from '../../objects';
-import { differByEdition, propsToKeep } from '../edition-defaults';
 import { Finding, finding } from '../finding';
 import { doSameWork } from '../job-work';
 import { componentOf } from '../library-objects';
@@ -38,11 +37,6 @@ function newJob(job: KubeObject, before: ObjectSet): Finding {
   }
   const earlier = before.ofType('Job')
     .filter((one) => componentOf(one) === 'job' && namespaceOf(one) === namespaceOf(job));
-  const previous = earlier.find((one) => differByEdition(one, job));
-  const props = previous ? propsToKeep(previous, job).join(' and ') : '';
-  if (!props && earlier.some((one) => doSameWork(one, job))) {
-    return finding('job-runs', job, NEW_POD, { solution: SAME_WORK });
-  }
-  const solution = `only the defaults of the edition have changed: to keep the previous Job, set ${props}`;
-  return finding('job-runs', job, NEW_POD, props ? { solution } : {});
+  const isRepeated = earlier.some((one) => doSameWork(one, job));
+  return finding('job-runs', job, NEW_POD, isRepeated ? { solution: SAME_WORK } : {});
 }

@@ -1,8 +1,7 @@
 import { KubeObject, containersOf, isGate, podTemplateOf } from '../../objects';
 import { differences } from '../differences';
 import { Finding, finding } from '../finding';
-import { idFor, namespaceOf } from '../object-set';
-import { targetsOfPod } from '../references';
+import { namespaceOf } from '../object-set';
 import { Update, templateChanges } from '../update';
 
 /** The fields of a container that determine what a migration does. */
@@ -19,9 +18,6 @@ export function* openGates(update: Update): Iterable<Finding> {
       if (changed !== undefined) {
         yield finding('migration-skipped', after, `${problem} the field ${changed} changes`,
           { solution: `set ${changed} in the cdk8s program, not with kustomize or another tool after the synthesis` });
-      } else if (job !== undefined && hasOtherServer(job.after, update)) {
-        yield finding('migration-skipped', after, `${problem} its connection changes`,
-          { severity: 'warning', solution: 'if the new database needs the migration, set rerunOnUpgrade for it' });
       }
     }
   }
@@ -35,13 +31,4 @@ function gatesOf(workload: KubeObject): string[] {
 
 function valuesOf(job: KubeObject, field: string): unknown[] {
   return containersOf(podTemplateOf(job)?.spec).map((container) => container[field]);
-}
-
-/** Whether a binding of a Job names another host or database. */
-function hasOtherServer(job: KubeObject, { before, after }: Update): boolean {
-  const serverOf = (binding?: KubeObject) => binding && `${binding.data?.host}/${binding.data?.database}`;
-  return targetsOfPod(podTemplateOf(job)?.spec ?? {}).filter(({ type }) => type === 'ConfigMap').some(({ name }) => {
-    const [old, next] = [before, after].map((objects) => serverOf(objects.get(idFor('ConfigMap', namespaceOf(job), name))));
-    return old !== undefined && next !== undefined && old !== next;
-  });
 }

@@ -55,19 +55,18 @@ export class AlbDialect implements IngressDialect {
     const isGrouped = annotations.all[`${PREFIX}/group.name`] !== undefined;
     const isAutoMode = LOAD_BALANCER_CONTROLLER.of(backend.scope) === LoadBalancerController.AWS_AUTO_MODE;
     if (isAutoMode) {
-      warnOfAutoMode(request);
+      checkAutoMode(request);
     }
     const hint = isAutoMode ? GROUP_IN_CLASS : 'set group in IngressController.awsAlb()';
     return { ...redirect(request), ownLoadBalancer: isGrouped ? undefined : hint };
   }
 }
 
-function warnOfAutoMode({ backend: { check }, annotations: { all } }: IngressRequest): void {
+function checkAutoMode({ backend: { check }, annotations: { all } }: IngressRequest): void {
   for (const [key, hint, value] of NOT_IN_AUTO_MODE) {
     const given = all[`${PREFIX}/${key}`];
     if (given !== undefined && given === (value ?? given)) {
-      check.warn('controller-setting-required',
-        `expose: EKS Auto Mode doesn't support the annotation ${PREFIX}/${key}, got ${quote(given)}: ${hint}`);
+      throw check.error(`expose: EKS Auto Mode doesn't support the annotation ${PREFIX}/${key}, got ${quote(given)}: ${hint}`);
     }
   }
 }
@@ -124,13 +123,13 @@ function addListeners({ backend: { check, isH2c }, annotations, tls, plainHttp }
   const hasCertificate = annotations.has(`${PREFIX}/certificate-arn`);
   if (tls === 'none') {
     if (isH2c && !hasCertificate) {
-      check.warn('grpc-without-tls',
+      throw check.error(
         'expose: an ALB forwards gRPC and HTTP/2 only from an HTTPS listener, got Tls.none(): use Tls.fromController()');
     }
     return;
   }
   if (tls !== 'controller') {
-    check.warn('tls-secret-ignored',
+    throw check.error(
       'expose: an ALB ignores the TLS Secret, and needs a certificate for the host in AWS Certificate Manager: use Tls.fromController()');
   }
   if (plainHttp === undefined && (hasCertificate || annotations.has(listenPorts, sslRedirect))) {

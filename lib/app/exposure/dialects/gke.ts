@@ -35,8 +35,7 @@ export const GKE_INGRESS: IngressDialect = {
     const { backend: { check, isH2c }, verification } = request;
     checkUnverified(check, NAME, verification);
     if (isH2c) {
-      check.warn('backend-protocol',
-        'expose: an Ingress of GKE can\'t use gRPC or HTTP/2 without TLS to the pods: use Expose.gateway()');
+      throw check.error('expose: an Ingress of GKE can\'t use gRPC or HTTP/2 without TLS to the pods: use Expose.gateway()');
     }
     configureService(request);
     addFrontend(request);
@@ -105,9 +104,8 @@ function certificate({ backend, annotations, tls, host, ingressClass }: IngressR
     return { tls: [] };
   }
   if (ingressClass !== 'gce' || host.startsWith('*')) {
-    backend.check.warn('managed-certificate-unavailable',
+    throw backend.check.error(
       `expose: Google manages certificates only for the class gce and hosts without a wildcard: use Tls.fromSecret(), or the annotation ${PRE_SHARED_CERTIFICATE}`);
-    return {};
   }
   annotations.addDefault(MANAGED_CERTIFICATES, backend.emit('networking.gke.io/v1', 'ManagedCertificate', `${backend.name}-tls`, { domains: [host] }).name);
   return { tls: [] };

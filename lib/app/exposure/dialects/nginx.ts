@@ -44,7 +44,7 @@ function addProtocol({ backend, annotations, verification, tls }: IngressRequest
   // GRPC is its only way to use HTTP/2 to the pods
   annotations.addDefault(`${PREFIX}/backend-protocol`, backend.hasTls ? 'HTTPS' : backend.isH2c ? 'GRPC' : undefined);
   if (appProtocol === AppProtocol.GRPC && tls === 'none') {
-    check.warn('grpc-without-tls',
+    throw check.error(
       'expose: ingress-nginx accepts gRPC only with TLS, got Tls.none(): give the Ingress a certificate');
   }
   if (verification?.isVerified) {

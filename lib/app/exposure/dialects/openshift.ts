@@ -18,7 +18,7 @@ export const OPENSHIFT_ROUTER: IngressDialect = {
   apply: (request) => {
     const { backend, annotations, tls, timeoutSeconds, stripPrefix, pathType } = request;
     if (pathType === IngressPathType.EXACT) {
-      backend.check.warn('path-type-unsupported',
+      throw backend.check.error(
         'expose: OpenShift creates no Route for pathType Exact: use IngressPathType.PREFIX');
     }
     annotations.addDefault(TERMINATION, backend.hasTls ? 'reencrypt' : tls === 'controller' ? 'edge' : undefined);

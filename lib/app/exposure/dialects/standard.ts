@@ -40,7 +40,7 @@ export function gatewayWithoutCaSecrets(name: string): GatewayDialect {
     name,
     apply: (request) => {
       if (request.verification?.ca?.kind === 'Secret') {
-        request.backend.check.warn('backend-tls',
+        throw request.backend.check.error(
           `expose: ${name} rejects a BackendTLSPolicy whose CA is in a Secret: use BackendTls.fromConfigMap()`);
       }
       standardGateway(name).apply(request);

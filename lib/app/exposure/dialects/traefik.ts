@@ -146,10 +146,10 @@ function hasRouterTls(annotations: Annotations): boolean {
 /** The user's annotations may already decide about plain HTTP, and a Middleware needs a namespace. */
 function defaultRedirect({ backend: { scope }, annotations, tls }: IngressRequest): PlainHttp | undefined {
   const isDecided = tls === 'none' || hasRouterTls(annotations) || annotations.has(ENTRY_POINTS, MIDDLEWARES, EDIT_IN_PLACE);
-  if (isDecided || Chart.of(scope).namespace === undefined || !Defaults.valueFor(scope, 'redirectToHttps')) {
+  if (isDecided || Chart.of(scope).namespace === undefined) {
     return undefined;
   }
-  Defaults.noteUse(scope, 'redirectToHttps', 'expose.plainHttp', PlainHttp.REDIRECT);
+  Defaults.noteChoice(scope, 'expose.plainHttp', PlainHttp.REDIRECT);
   return PlainHttp.REDIRECT;
 }
 
@@ -159,7 +159,7 @@ export const TRAEFIK_GATEWAY: GatewayDialect = {
   kinds: ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute'],
   apply: (request) => {
     if (request.timeoutSeconds !== undefined) {
-      request.backend.check.warn('route-timeout-ignored',
+      throw request.backend.check.error(
         'expose: Traefik 3.7 ignores the timeout of an HTTPRoute, and waits for responses without a limit: use an Ingress to limit them');
     }
     standardGateway(TRAEFIK_GATEWAY.name).apply(request);

@@ -4,6 +4,7 @@ import {
   PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../../..';
 import type { KubeObject } from '../../../analysis/objects';
+import { WARNING_IDS, Warnings } from '../../../core';
 import { versionOf } from '../../../analysis/updates';
 
 /** What an instance has beside the required props. */
@@ -16,6 +17,8 @@ export interface DefaultInstanceOptions {
 /** Returns the manifests of an instance with the default settings. */
 export function defaultInstance(product: string, namespace: string, options: DefaultInstanceOptions): KubeObject[] {
   const chart = new Chart(new App(), 'prove', { namespace });
+  // its data is thrown away, and its store is that of the command line
+  WARNING_IDS.forEach((id) => Warnings.of(chart).acknowledge(id));
   const { backup, image } = options;
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {
@@ -30,7 +33,7 @@ export function defaultInstance(product: string, namespace: string, options: Def
       : DatabaseEngine.postgresql({ version: constantFor(image, PostgresVersion.V17) });
     new ReplicatedDatabase(chart, 'proof', { storage, backup, engine });
   }
-  return chart.toJson();
+  return App.of(chart).charts.flatMap((one) => one.toJson());
 }
 
 /** Returns the constant of a version class with whose series the image's tag begins, or `otherwise`. */

@@ -34,13 +34,13 @@ const RULES: [keys: string, rule: Rule][] = [
 /** Validates the keys and values of a policy. */
 export function checkPolicyKeys(check: Check, prop: string, definition: object, { version, hasCustomPlugins }: Server): void {
   for (const [key, value] of Object.entries(definition)) {
-    check.should(!key.startsWith('ha-'), 'rabbitmq-invalid-definition',
+    check.that(!key.startsWith('ha-'),
       `${prop} has ${quote(key)}, but RabbitMQ 4.0 removed mirrored queues: leave it out, quorum queues are replicated`);
-    check.should(key !== 'max-priority', 'rabbitmq-invalid-definition',
+    check.that(key !== 'max-priority',
       `${prop} has 'max-priority', which a policy can't set: use maxPriority of a queue`);
     const [, rule] = RULES.find(([keys, { since = '4' }]) => keys.split(' ').includes(key) && isReleaseAtLeast(version, since)) ?? [];
     if (rule !== undefined) {
-      check.should(rule.accepts(value), 'rabbitmq-invalid-definition',
+      check.that(rule.accepts(value),
         `${prop}: ${key} must be ${rule.expected}, got ${quote(value)}: correct the value`);
     } else if (!hasCustomPlugins && !key.startsWith('ha-') && key !== 'max-priority') {
       // patch releases add keys

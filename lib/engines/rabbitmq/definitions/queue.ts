@@ -111,7 +111,7 @@ export function checkQueue(check: Check, prop: string, queue: RabbitmqQueue, ups
   }
   if (deliveryLimit !== undefined) {
     check.integer(`${prop}.deliveryLimit`, deliveryLimit, 1);
-    check.should(queueType !== RabbitmqQueueType.CLASSIC, 'rabbitmq-invalid-definition',
+    check.that(queueType !== RabbitmqQueueType.CLASSIC,
       `${prop}.deliveryLimit is ${deliveryLimit}, but classic queues don't count deliveries: leave it out`);
     check.that(deadLetterExchange !== undefined,
       `${prop}.deliveryLimit is ${deliveryLimit}, so messages would be dropped after that many redeliveries: set deadLetterExchange`);

@@ -116,7 +116,7 @@ export function checkVirtualHosts(check: Check, virtualHosts: RabbitmqVirtualHos
     Object.entries(lists).forEach(([kind, list]: [string, { name: string }[]]) =>
       checkUnique(check, list.map((one) => one.name), (twice) => `${prop}: the ${kind} '${twice}' is declared twice: give each its own name`));
     checkLimits(check, prop, { maxConnections, maxQueues });
-    check.should(queues.length <= (maxQueues ?? Infinity), 'rabbitmq-invalid-definition',
+    check.that(queues.length <= (maxQueues ?? Infinity),
       `${prop}.maxQueues is ${maxQueues}, but ${queues.length} queues are declared: raise it`);
   });
   checkUnique(check, virtualHosts.map(({ name }) => name), (twice) => `the virtual host '${twice}' is declared twice: give each its own name`);

@@ -1,6 +1,6 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { atSynthesis, warnNow } from '../../../core';
+import { atSynthesis, rejectNow } from '../../../core';
 import { pluginOf } from '../network-plugin';
 import type { Peer } from '../peer';
 
@@ -17,7 +17,7 @@ export function checkServiceSelector(client: Construct, what: string, host: stri
     const { selector, clusterIP } = service?.toJson().spec ?? {};
     const missing = labels.filter(([key, value]) => selector?.[key] !== value).map(([key]) => key);
     if (service !== undefined && clusterIP !== 'None' && missing.length > 0) {
-      warnNow(client, 'service-not-selected',
+      rejectNow(client,
         `${what}: the networkPlugin opens the Service '${name}' only if its selector has all labels of pods, and it `
         + `lacks ${missing.join(', ')}: select the pods by the labels of the Service, for a ForeignWorkload in podLabels`);
     }

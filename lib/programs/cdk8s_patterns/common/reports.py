@@ -1,7 +1,7 @@
 """Reads and writes what controllers record about their StatefulSet, such as the reason for a wait.
 
-Programs see the reports as annotations of the StatefulSet. They are stored there, or with `namespaceAdmin` in the
-ConfigMap `<name>-status`, because the ClusterRole `admin` can't grant `statefulsets/status`. A controller must not
+Programs see the reports as annotations of the StatefulSet. They are stored in the ConfigMap `<name>-status`, because
+the ClusterRole `admin` can't grant `statefulsets/status`. A controller must not
 patch the StatefulSet itself: it could then mount any Secret in the members.
 """
 import time
@@ -12,7 +12,7 @@ from . import kube_api
 
 PREFIX = 'cdk8s-patterns/'
 DECLARED = PREFIX + 'declared'
-# Replaces DECLARED where the reports are in the ConfigMap, so that no health check waits for an annotation.
+# The annotation of the StatefulSet, which programs see as DECLARED.
 DECLARATION = PREFIX + 'declaration'
 KEYS = ('why', 'applied', 'apply-failed', 'import', 'import-status', 'import-removed', 'recalled', 'counted-members',
         'when-scaled-members', 'system-passwords-validated', 'used-approval')
@@ -30,6 +30,7 @@ class Copy(NamedTuple):
     version: Optional[str]
 
 
+UNREAD = Copy('', {}, float('-inf'), None)
 copies: Dict[str, Copy] = {}
 
 
@@ -79,22 +80,9 @@ def read_copy(metadata: dict) -> Copy:
 
 
 def write(namespace: str, name: str, changes: Mapping[str, Optional[str]], call: Callable) -> None:
-    """Changes the reports of a StatefulSet that this process has read. None removes one."""
-    if name in copies:
-        write_config_map(namespace, name, changes, call)
-        return
-    # this subresource accepts annotations and ignores `spec`
-    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (namespace, name)
-    stored = call('PATCH', path, {'metadata': {'annotations': changes}}, kube_api.MERGE_PATCH)
-    # the subresources of newer kinds drop metadata without an error, and so can a mutating webhook
-    for key, value in changes.items():
-        if stored and (stored['metadata'].get('annotations') or {}).get(key) != value:
-            raise OSError('the API server has dropped the change of the annotation %s of statefulsets/status' % key)
-
-
-def write_config_map(namespace: str, name: str, changes: Mapping[str, Optional[str]], call: Callable) -> None:
+    """Changes the reports of a StatefulSet. None removes one."""
     # a request that times out may have had its effect
-    copy = copies[name] = copies[name]._replace(read_at=float('-inf'))
+    copy = copies[name] = copies.get(name, UNREAD)._replace(read_at=float('-inf'))
     patch: dict = {'data': {key[len(PREFIX):]: value for key, value in changes.items()}}
     if copy.version is not None:
         data = {**{key: copy.data.get(key) for key in KEYS}, **patch['data'], OWNER: copy.uid}

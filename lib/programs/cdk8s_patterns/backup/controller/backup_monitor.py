@@ -25,7 +25,7 @@ class BackupMonitor:
         self.scope, self.config = StatusScope(cluster, watches or Watches()), config
         self.first = FirstBackup(config['cronJob'], config['onDemand'])
         if 'replicaSet' in config['onDemand']:
-            from .backup_pod import BackupPod  # only clusters with `namespaceAdmin` have it
+            from .backup_pod import BackupPod  # only the built-in engines have it
             self.first = BackupPod(cluster, config['cronJob'], config['onDemand'])
         self.tasks = [task for task in SUBJECTS if task == 'backup' or config.get(task)]
         self.recorded: Optional[Status] = None

@@ -1,5 +1,4 @@
 """Observes, evicts and deletes the pods of the members, for all engines."""
-import os
 import urllib.parse
 from typing import Dict, Iterable, List, Optional, Tuple, cast
 
@@ -16,8 +15,6 @@ from .state import Claim, Pod, Want, Workload
 STARTING = ('ContainerCreating', 'PodInitializing')
 # Two of them fit into an Event.
 MAX_TERMINATION_MESSAGE = 400
-# Set where the reports are in the ConfigMap, which otherwise only the StatefulSet shows.
-REPORTS_VARIABLE = 'REPORTS_IN_CONFIG_MAP'
 
 
 class Pods:
@@ -46,12 +43,10 @@ class Pods:
         return reports.read(self.namespace, name)
 
     def statefulset_for_report(self, name: str) -> dict:
-        """If the StatefulSet can't be read, it may still be annotated. Its annotations are then unknown."""
+        """If the StatefulSet can't be read, its reports may still be written. They are then unknown."""
         try:
             return self.get_statefulset(name)
         except OSError:
-            if os.environ.get(REPORTS_VARIABLE):
-                reports.copies.setdefault(name, reports.Copy('', {}, float('-inf'), None))
             return {'metadata': {'name': name, 'uid': self.statefulset.get('metadata', {}).get('uid')}}
 
     def required_revision(self, pod: dict) -> Optional[str]:
@@ -89,17 +84,15 @@ class Pods:
             kube_api.call('DELETE', '%s/%s' % (self.core, path), {'preconditions': {'uid': uid}})
 
     def withdraw_approval(self) -> None:
-        """A confirmation is valid only once. A controller that can't remove it records it as used."""
-        if not self.annotation(reports.DECLARATION):
-            self.annotate(APPROVED, None)
-        elif self.annotation(APPROVED):
+        """A confirmation is valid only once. The controller can't remove it, and records it as used."""
+        if self.annotation(APPROVED):
             self.annotate(USED, self.annotation(APPROVED))
 
     def annotation(self, key: str) -> Optional[str]:
         return (self.statefulset['metadata'].get('annotations') or {}).get(key)
 
     def annotate(self, key: str, value: Optional[str]) -> None:
-        """Sets an annotation of the StatefulSet, or removes it if `value` is None."""
+        """Sets a report about the StatefulSet, or removes it if `value` is None."""
         if self.annotation(key) != value:
             status_report.annotate(self.namespace, self.statefulset['metadata']['name'], key, value, kube_api.call)
 

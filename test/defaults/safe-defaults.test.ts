@@ -1,18 +1,18 @@
-import { ApiObject, Chart, Duration } from 'cdk8s';
-import { readFileSync } from 'fs';
+import { ApiObject, App, Chart, Duration, JsonPatch } from 'cdk8s';
 import {
-  Account, ClusterProfile, Connection, Edition, Expose, ForeignWorkload, GatewayController, IngressController,
-  NetworkPlugin, PatternApp, PatternDefaults, PatternDefaultsProps, PlainHttp, Port, Rollout, ServiceMesh, Tls,
+  Account, BootstrapJob, ClusterProfile, Connection, Expose, ForeignWorkload, GatewayController, Health,
+  IngressController, NetworkPlugin, PatternApp, PatternDefaults, PatternDefaultsProps, PoolMode, Port, Rollout,
+  ServiceMesh, Stage, Tls,
 } from '../../lib';
-import { EDITIONS } from '../../lib/defaults';
+import { aStore } from '../backup/given';
 import {
   HOME, aBroker, aChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp,
   aWorker, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
 } from '../given';
 
-function withEdition(defaults: PatternDefaultsProps = {}): Chart {
+function chartWith(defaults: PatternDefaultsProps = {}): Chart {
   const app = new PatternApp();
-  PatternDefaults.of(app).set({ edition: Edition.V2027, ...defaults });
+  if (Object.keys(defaults).length > 0) PatternDefaults.of(app).set(defaults);
   return aChart('shop', app);
 }
 
@@ -24,64 +24,68 @@ const foreign = (chart: Chart, apiVersion: string, kind: string, ports?: object[
   return ForeignWorkload.of(new ApiObject(chart, 'a', { apiVersion, kind, spec: { template } }));
 };
 
-describe('an edition', () => {
-  test('has each of its values on its page', () => {
-    const page = readFileSync(`${__dirname}/../../docs/reference/editions.md`, 'utf8');
-    const { jobToolsImage, draining, omissionsInProduction } = EDITIONS[Edition.V2027];
-    const times = Object.values(draining).flatMap(Object.values).map((seconds) => `${seconds} s`);
-    const values = [jobToolsImage.split('/').pop()!, ...times, ...omissionsInProduction];
-    expect(values.filter((value) => !page.includes(value))).toEqual([]);
+describe('a program in the App of cdk8s, without any call of PatternDefaults', () => {
+  const plain = () => new Chart(new App(), 'shop', { namespace: 'shop' });
+
+  test('gets the proxy, the redirect to HTTPS, and a file with the programs', () => {
+    const chart = plain();
+    const controller = IngressController.traefik();
+    const expose = Expose.ingress({ host: 'a.example.com', controller, tls: Tls.fromSecret('a') });
+    aWebApp(chart, { expose }).connectTo(aDatabase(chart, { backup: { store: aStore() } }));
+
+    expect(hasProxy(chart)).toBe(true);
+    expect(objectOf(chart, 'Middleware', 'api-https').spec.redirectScheme.scheme).toBe('https');
+    expect(App.of(chart).charts.map(({ node }) => node.id)).toEqual(['shop', 'zz-shop-programs']);
   });
 
-  test('renders what its rows render as props', () => {
-    const render = (defaults: PatternDefaultsProps, { plainHttp, proxy, ...job }: any) => {
-      const chart = withEdition(defaults);
-      const controller = IngressController.traefik();
-      const expose = Expose.ingress({ host: 'a.example.com', controller, tls: Tls.fromSecret('a'), plainHttp });
-      const web = aWebApp(chart, { expose });
-      const database = aDatabase(chart);
-      web.connectTo(database, { proxy });
-      aMigration(chart, { before: [web], ...job }).connectTo(database);
-      return objectsOf(chart);
-    };
-    const toolsImage = 'docker.io/library/python:3.13.18-alpine3.24';
-    const props = { plainHttp: PlainHttp.REDIRECT, proxy: true, runtimeDefaults: true, toolsImage };
-    expect(render({}, {})).toEqual(render({ edition: undefined, separatePrograms: true, namespaceAdmin: true }, props));
+  test.each<[string, (chart: Chart) => unknown]>([
+    ['unknown prop \'bakup\': did you mean \'backup\'?', (chart) => aDatabase(chart, { bakup: {} } as any)],
+    ['it is never due', (chart) => aScheduledJob(chart, { schedule: '0 4 30 2 *' })],
+    ['no shell splits a command', (chart) => aWebApp(chart, { command: ['node server.js'] })],
+    ['restore-without-databases', (chart) => aDatabase(chart, { restoreFrom: { store: aStore(), path: 'a/b' } })],
+    ['image-volume-not-persistent', (chart) => aWebApp(chart, { image: 'wordpress:6', health: Health.tcp() })],
+    ['migration-through-pooler', (chart) => aMigration(chart, { before: [aWebApp(chart)] })
+      .connectTo(aDatabase(chart, { pooler: { poolMode: PoolMode.TRANSACTION } }).pooled('orders'))],
+    ['route-on-all-listeners', (chart) => aWebApp(chart, {
+      expose: Expose.gateway({ gateway: 'main', host: 'a.example.com', controller: GatewayController.traefik() }),
+    })],
+    // this one arises only while the objects are rendered
+    ['patch-without-effect', (chart) => aWorker(chart).deployment.addJsonPatch(JsonPatch.replace('/spec/replicas', 2))],
+  ])('fails with "%s"', (error, build) => {
+    const chart = plain();
+
+    warningsOf(() => expect(() => [build(chart), App.of(chart).synthYaml()]).toThrow(error));
   });
 
-  test('is strict, unless any scope says otherwise', () => {
-    expect(() => objectsOf(aWorker(withEdition(), { replicas: 0 }))).toThrow('strict: it has no pods');
-    const chart = withEdition({ edition: undefined, strict: false });
-    PatternDefaults.of(chart).set({ edition: Edition.V2027 });
-    expect(warningsOf(() => objectsOf(aWorker(chart, { replicas: 0 })))).toHaveLength(1);
+  test('is told of a database without backups, which fails production', () => {
+    const inProduction = plain();
+    PatternDefaults.of(inProduction).set({ stage: Stage.PRODUCTION });
+
+    expect(warningsOf(() => objectsOf(aDatabase(plain())))).toEqual([expect.stringContaining('it has no backup')]);
+    expect(() => objectsOf(aDatabase(inProduction))).toThrow('it has no backup');
   });
 
-  test('gives a Job the HOME of an app, unless it keeps its name by the documented props', () => {
-    expect(podOf(aOneOffJob(withEdition())).containers[0].env).toContainEqual(HOME);
-    const nameOf = (chart: Chart, props = {}) =>
-      ApiObject.of(aMigration(chart, { before: [aWebApp(chart)], ...props })).toJson().metadata.name;
-    const kept = { runtimeDefaults: false, toolsImage: 'docker.io/library/python:3.13.9-alpine3.22' };
-    expect(nameOf(withEdition(), kept)).toBe(nameOf(aChart()));
+  test('gives a Job the HOME of an app, and repeats no command', () => {
+    const chart = plain();
+    const seed = new BootstrapJob(chart, 'seed', { image: 'a:1' });
+    const indexed = aOneOffJob(chart, { completions: 3, indexed: true }, 'parts');
+    const jobs = [aOneOffJob(chart), indexed, aScheduledJob(chart), seed];
+    const specs = jobs.map((job) => ApiObject.of(job).toJson().spec).map((spec) => spec.jobTemplate?.spec ?? spec);
+
+    expect(specs.map(({ backoffLimit }) => backoffLimit)).toEqual([0, 0, 0, 0]);
+    specs.forEach(({ template }) => expect(template.spec.containers[0].env).toContainEqual(HOME));
   });
 
-  test('is a source in explain', () => {
-    const chart = withEdition({ separatePrograms: false });
+  test('has the choices of the library in explain', () => {
+    const chart = plain();
     aWebApp(chart).connectTo(aDatabase(chart));
-    expect(PatternDefaults.explain(chart.node.root).text.split('\n').filter((line) => /edition/.test(line))).toEqual([
-      ': strict is true, from the edition 2027 of the app',
-      ': namespaceAdmin is true, from the edition 2027 of the app',
-      'shop/api: proxy for orders is true, from the edition 2027 of the app',
-    ]);
-  });
 
-  test('must be known, and be set before the constructs', () => {
-    expect(() => withEdition({ edition: '2030' as Edition })).toThrow('edition must be one of 2027, got \'2030\'');
-    expect(() => PatternDefaults.of(aWebApp(aChart()).node.root).set({ edition: Edition.V2027 }))
-      .toThrow('already exists without these defaults');
+    expect(PatternDefaults.explain(chart).text)
+      .toContain('shop/api: proxy for orders is true, the default of the library');
   });
 });
 
-describe('with the edition, the proxy', () => {
+describe('by default, the proxy', () => {
   test.each<[string, boolean, (chart: Chart) => unknown]>([
     ['a web app', true, (chart) => aWebApp(chart).connectTo(aDatabase(chart))],
     ['a worker of MySQL', true, (chart) => aWorker(chart).connectTo(aDatabase(chart, { engine: mysql() }))],
@@ -100,7 +104,7 @@ describe('with the edition, the proxy', () => {
       aWorker(chart).connectTo(aDatabase(chart, { members: 1 }));
     }],
   ])('for %s is %s', (_, expected, build) => {
-    const chart = withEdition();
+    const chart = chartWith();
     build(chart);
     expect(hasProxy(chart)).toBe(expected);
   });
@@ -113,28 +117,28 @@ describe('with the edition, the proxy', () => {
     [/port 5432.*tcp_user_timeout/, {}, (chart) => aWebApp(chart, { ports }).connectTo(aDatabase(chart))],
     [/port 5432/, {}, (chart) =>
       foreign(chart, 'apps/v1', 'Deployment', [{ containerPort: 5432 }]).connectTo(aDatabase(chart))],
-  ])('is an advisory warning where it can\'t work: %s', (message, defaults, build) => {
-    const chart = withEdition(defaults);
+  ])('fails where it can\'t work: %s', (message, defaults, build) => {
+    const chart = chartWith(defaults);
     build(chart);
-    expect(warningsOf(() => expect(hasProxy(chart)).toBe(false))).toEqual([expect.stringMatching(message)]);
+    expect(() => objectsOf(chart)).toThrow(message);
   });
 
   test('can\'t be off for only one of two connections to a host', () => {
-    const chart = withEdition();
+    const chart = chartWith();
     const [web, database] = [aWebApp(chart), aDatabase(chart)];
     web.connectTo(database);
     expect(() => web.connectTo(database, { name: 'bulk', proxy: false })).toThrow('only some have proxy: false');
   });
 
   test('has bounded socket buffers, except in a Job that would run again', () => {
-    const chart = withEdition();
+    const chart = chartWith();
     const [database, clients] = [aDatabase(chart), [aWebApp(chart), aOneOffJob(chart)]];
     clients.forEach((client) => client.connectTo(database, { proxy: true }));
     expect(clients.map((client) => /tune.sndbuf.client/.test(JSON.stringify(podOf(client))))).toEqual([true, false]);
   });
 });
 
-describe('with the edition, a web app behind a load balancer', () => {
+describe('by default, a web app behind a load balancer', () => {
   const [host, tls, cidrs] = ['a.example.com', Tls.fromController(), ['10.0.0.0/16']];
   const alb = Expose.ingress({ host, tls, controller: IngressController.awsAlb({ cidrs }) });
   const gke = Expose.ingress({ host, tls, controller: IngressController.gke() });
@@ -151,12 +155,12 @@ describe('with the edition, a web app behind a load balancer', () => {
     ['Traefik', { expose: Expose.ingress({ host, tls, controller: IngressController.traefik() }) }, [10, 35]],
     ['no rolling update', { expose: gke, replicas: 1, rollout: Rollout.recreate() }, [10, 35]],
   ])('has the sleep and the grace period for %s', (_, props, expected) => {
-    const pod = podOf(aWebApp(withEdition(), props));
+    const pod = podOf(aWebApp(aNamespace(chartWith()).chart, props));
     expect([pod.containers[0].lifecycle.preStop.sleep.seconds, pod.terminationGracePeriodSeconds]).toEqual(expected);
   });
 
   test('finishes its requests on GKE', () => {
-    const app = aWebApp(withEdition(), { expose: Expose.several([gke, route]) });
+    const app = aWebApp(chartWith(), { expose: Expose.several([gke, route]) });
     const expected = { connectionDraining: { drainingTimeoutSec: 60 } };
     expect(objectOf(app, 'BackendConfig', 'api-settings').spec).toMatchObject(expected);
     expect(objectOf(app, 'GCPBackendPolicy', 'api').spec.default).toMatchObject(expected);
@@ -167,14 +171,14 @@ describe('with the edition, a web app behind a load balancer', () => {
   ])('gets the readiness gate of %s, or the command for it', (prefix, profile) => {
     const label = `${prefix}/pod-readiness-gate-inject`;
     const cluster = profile.withFacts({ networkPoliciesEnforced: true });
-    const chart = aNamespace(withEdition({ cluster })).chart;
+    const chart = aNamespace(chartWith({ cluster })).chart;
     expect(objectOf(aWebApp(chart, { expose: alb }), 'Namespace', 'shop').metadata.labels[label]).toBe('enabled');
-    expect(warningsOf(() => objectsOf(aWebApp(withEdition({ cluster }), { expose: alb }))))
+    expect(warningsOf(() => objectsOf(aWebApp(chartWith({ cluster }), { expose: alb }))))
       .toEqual([expect.stringContaining(`kubectl label namespace shop ${label}=enabled`)]);
   });
 });
 
-describe('with the edition, a cloud identity', () => {
+describe('by default, a cloud identity', () => {
   const aws = Account.aws('arn:aws:iam::123456789012:role/api');
   const azure = Account.azure('6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b');
 
@@ -184,12 +188,12 @@ describe('with the edition, a cloud identity', () => {
     ['acme.blob.core.windows.net', 'login.microsoftonline.com', azure],
   ])('that reaches %s by name also reaches %s', (host, issuer, account) => {
     const cluster = ClusterProfile.of({ networkPlugin: NetworkPlugin.cilium() });
-    const app = aWebApp(withEdition({ cluster }), { account });
+    const app = aWebApp(chartWith({ cluster }), { account });
     app.connectTo(Connection.external({ host, ports: [443] }));
     expect(JSON.stringify(objectsOf(app))).toContain(`{"matchName":"${issuer}"}`);
   });
 
   test.each([aws, azure])('fails if its token service is blocked', (account) => {
-    expect(() => objectsOf(aWebApp(withEdition(), { account }))).toThrow('the policy blocks the token service');
+    expect(() => objectsOf(aWebApp(chartWith(), { account }))).toThrow('the policy blocks the token service');
   });
 });

@@ -1,7 +1,7 @@
 import { App } from 'cdk8s';
 import { FileSource } from '../../lib';
 import { withProgramDigests } from '../../lib/cli/jest';
-import { aChart, aDatabase, aKeyValueStore, aMigration, aWebApp } from '../given';
+import { aChart, aDatabase, aKeyValueStore, aMigration, aWebApp, objectsOf } from '../given';
 
 test('a snapshot has a digest for each of the library\'s programs, and all else as it is', () => {
   const chart = aChart();
@@ -14,5 +14,5 @@ test('a snapshot has a digest for each of the library\'s programs, and all else 
 
   expect(programs.length).toBeGreaterThan(50);
   expect(programs.map(([, content]) => content).filter((content) => !/^sha256:[\da-f]{12}$/.test(content))).toEqual(['DEBUG = False\n']);
-  expect(withoutPrograms(objects)).toBe(withoutPrograms(chart.toJson()));
+  expect(withoutPrograms(objects)).toBe(withoutPrograms(objectsOf(chart)));
 });

@@ -35,6 +35,10 @@ class AsCustomEngine extends Engine {
   }
 }
 
+/** Without the controller's setting for it, and the digests that depend on that. */
+const withoutFirstBackup = (object: object) => JSON.stringify(object)
+  .replace(/\\"onDemand\\": \{[^}]*\}|(?<=declaration":"|orders-controller-)\w+/g, '');
+
 const tls = ServerTls.fromSecret(AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt']));
 
 describe.each(sampleOf<[string, EngineSample, Engine]>([
@@ -46,10 +50,11 @@ describe.each(sampleOf<[string, EngineSample, Engine]>([
   // only DATA has backups
   ['Valkey', { ...VALKEY, props: WITH_ACCOUNTS.props }, valkey({ tls })],
 ], 4))('%s as a custom engine', (_, sample, fullest) => {
-  /** Only the controllers of custom engines have the deprecated programs, and their backup programs more rights. */
+  /** The backup programs of custom engines have more rights, and a CronJob starts their first backup. */
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aLenientChart(), props))
-    .filter(({ kind, metadata }) => !['Deployment', 'CronJob'].includes(kind) && !metadata.name.includes('-programs-'))
-    .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom));
+    .filter(({ kind, metadata }) => !['Deployment', 'CronJob', 'ReplicaSet'].includes(kind) && !metadata.name.includes('-programs-'))
+    .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom))
+    .map((object) => props.backup ? withoutFirstBackup(object) : object);
 
   test('has no findings', () => {
     expect(EngineConformance.findings(new AsCustomEngine(sample.engine()))).toEqual([]);

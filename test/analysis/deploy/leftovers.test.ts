@@ -23,7 +23,7 @@ describe('pruning deletes', () => {
 
   test('the schedules of backups', () => {
     expect(pruned(deployed((chart) => aDatabase(chart, { backup: { store: aStore() } }), (chart) => aDatabase(chart))))
-      .toEqual(expect.arrayContaining(['CronJob orders-backup', 'CronJob orders-backup-now', 'CronJob orders-drill']));
+      .toEqual(expect.arrayContaining(['CronJob orders-backup', 'ReplicaSet orders-backup-now', 'CronJob orders-drill']));
   });
 
   test('a workload with all that only its pods use', () => {

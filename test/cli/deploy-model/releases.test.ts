@@ -4,7 +4,9 @@ import { deploy, live, mockWorld, shop } from './given';
 import { Connection, Health, Rollout, StorageClass, ValkeyPurpose, Volume } from '../../../lib';
 import { unappliedField } from '../../../lib/analysis/status';
 import { Build, manifestsOf } from '../../analysis/deploy/given';
-import { aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, aWorker, valkey, withTestData } from '../../given';
+import {
+  aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, aWorker, valkey, withTestData,
+} from '../../given';
 import { folderWith } from '../invoke';
 import { NO_PROGRAM, containerOf } from './items';
 

@@ -78,7 +78,7 @@ describe('--engine with --image', () => {
     else new ReplicatedDatabase(chart, 'proof', { storage, engine: DatabaseEngine[product as 'mysql']({ version }) });
     const image = `--image=registry.test:18/server:${tag}`;
     const server = (objects: any[]) => ofKind(objects, 'StatefulSet')[0].spec.template;
-    expect(server(await copyOf(`--engine=${product}`, image))).toEqual(server(await copyOf(fileOf(chart.toJson()), image)));
+    expect(server(await copyOf(`--engine=${product}`, image))).toEqual(server(await copyOf(fileOf(objectsOf(chart)), image)));
   });
 });
 

@@ -28,7 +28,7 @@ async function applyAndWait(input: string, flags: string[]): Promise<void> {
   await kubectl(['-n', NAMESPACE, 'wait', '--for=condition=Complete', '--timeout=120s', 'jobs', '--all']);
 }
 
-describe.each([[[]], [['--server-side']]])('a finished OneOffJob of the last release, with kubectl apply %j', (flags) => {
+describe.each([[[]], [['--server-side']]])('a finished OneOffJob of the last release, applied with %j', (flags) => {
   scenario('is accepted without retries, and doesn\'t run again', async () => {
     await resetNamespaces();
     await applyAndWait(inRelease(LAST_RELEASE, synth), flags);

@@ -2,7 +2,7 @@ import { types } from 'util';
 import { App, Chart } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { PatternApp } from '../../lib';
-import { objectsOf } from '../given';
+import { objectsOf, aLenientChart } from '../given';
 import { schemaErrors } from '../schemas/kubernetes-schema';
 
 const MINOR = '1.34';
@@ -21,7 +21,8 @@ export function problemWith(build: (chart: Chart) => unknown, hostile: unknown, 
   for (const Kind of apps) {
     const app = new Kind();
     try {
-      build(new Chart(app, 'shop', { namespace: 'shop' }));
+      // a warning must not hide the output
+      build(aLenientChart('shop', app));
     } catch (error) {
       // an error in a constructor doesn't depend on the app class
       return problemWithError(error);

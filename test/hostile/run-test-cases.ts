@@ -3,7 +3,7 @@ import type { Chart } from 'cdk8s';
 import * as library from '../../lib';
 import { aCluster, aStore } from '../backup/given';
 import { MemoEngine } from '../engines/memo';
-import { aBroker, aChart, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, objectsOf } from '../given';
+import { aBroker, aDatabase, aKeyValueStore, aLenientChart, aStatefulApp, aWebApp, objectsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
 import { IS_FULL, sampleOf } from '../sweep';
 import { Value, assembly } from './assembly';
@@ -99,7 +99,7 @@ export function testBackupProp(name: string): void {
   const prop = testCases.props(api[propsOf('ReplicatedDatabase').type.fqn!]).find((one) => one.name === name)!;
   const build = (value: any) => (chart: Chart) => aCluster({ [name]: value }, undefined, chart);
   test(`${name} is rejected with a proper error, or part of the output`, () => {
-    expect(() => objectsOf(build(testCases.valid(prop))(aChart()))).not.toThrow();
+    expect(() => objectsOf(build(testCases.valid(prop))(aLenientChart()))).not.toThrow();
     expect(check(casesOf(prop, `ReplicatedDatabase.${name}`), build)).toEqual([]);
   });
 }

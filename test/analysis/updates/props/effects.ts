@@ -1,7 +1,7 @@
 import { join } from 'path';
 import type { KubeObject } from '../../../../lib/analysis/objects';
 import { Finding, ObjectSet, analyzeUpdate, componentOf, idOf } from '../../../../lib/analysis/updates';
-import { aChart } from '../../../given';
+import { aLenientChart } from '../../../given';
 import type { Value } from '../../../hostile/assembly';
 import { api } from '../../../hostile/run-test-cases';
 import { TestCases } from '../../../hostile/test-cases';
@@ -65,7 +65,7 @@ export function effectOf(subject: Prop): string {
 }
 
 function render(build: Usage['build'], props: object): string | undefined {
-  const chart = aChart();
+  const chart = aLenientChart();
   try {
     build(chart, props);
     return JSON.stringify(chart.toJson());

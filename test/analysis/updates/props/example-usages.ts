@@ -4,7 +4,7 @@ import { inspect } from 'util';
 import * as cdk8s from 'cdk8s';
 import * as library from '../../../../lib';
 import { Check, isPlain } from '../../../../lib/core';
-import { aChart, aDatabase, aWebApp } from '../../../given';
+import { aDatabase, aLenientChart, aWebApp } from '../../../given';
 import type { Type } from '../../../hostile/assembly';
 import { api } from '../../../hostile/run-test-cases';
 import { TestCases } from '../../../hostile/test-cases';
@@ -58,7 +58,7 @@ function usagesIn(example: string): Usage[] {
   const usages = new Map<string, Usage>();
   const signature = (struct: string, value: object) => `${struct} ${inspect(value, { depth: 0 })}`;
   try {
-    run(example, aChart(), (path, given) => {
+    run(example, aLenientChart(), (path, given) => {
       const key = signature(path, given);
       const build: Usage['build'] = (chart, props) => run(example, chart, (struct, value) => signature(struct, value) === key ? { ...value, ...props } : value);
       usages.set(key, { path, given, build });

@@ -1,5 +1,6 @@
 export * from './dumps/dump';
 export * from './dumps/load';
+export * from './dumps/load-guard';
 export * from './dumps/stream';
 export * from './fed-program';
 export * from './instance';

@@ -62,7 +62,7 @@ export async function serverCalled(
   const choices = hasChoice ? declared.map((one) => one.name) : undefined;
   if (choices && found!.name !== wanted) {
     // objects in the format of d211080 don't record the order
-    session.warn(`warning: using the database ${found!.name}: select one of ${choices.join(', ')} with --database`);
+    throw new InputError(`${name} has several databases: set --database to one of ${choices.join(', ')}`);
   }
   return { session, name: name!, engine, client, database: found, choices, pod: await podOf(members, objects) };
 }

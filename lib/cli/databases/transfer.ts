@@ -18,6 +18,14 @@ export function sqlOf<T>(server: Server, option: string, engines: { [engine: str
   return [database, engines[engine]];
 }
 
+/** Throws if the server has several databases, and the user has named none. `task`: such as `a load`. */
+export function requireChoice({ name, choices }: Server, task: string): void {
+  if (choices !== undefined) {
+    throw new InputError(`${name} has several databases, and ${task} takes only one: `
+      + `set --database to one of ${choices.join(', ')}`);
+  }
+}
+
 /** Returns a database's name for messages, with its namespace and its cluster. */
 export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
   const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
@@ -31,9 +39,9 @@ export function execAfterLine(server: Server, command: string[]): string[] {
 }
 
 /** Runs the server's client with these arguments, and returns its output. */
-export async function outputOfClient(server: Server, args: string[]): Promise<string> {
+export async function outputOfClient(server: Server, args: string[], seconds?: number): Promise<string> {
   const exec = execAfterLine(server, [...server.client, ...args]);
-  return (await server.session.kubectl.run(exec, { input: '\n' })).trim();
+  return (await server.session.kubectl.run(exec, { input: '\n', seconds })).trim();
 }
 
 /** Passes on the errors of a program in a pod, which may quote data, and returns the exit code of kubectl. */

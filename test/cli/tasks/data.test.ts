@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from 'zlib';
 import * as fc from 'fast-check';
 import { Kubectl } from '../../../lib/cli/cluster/kubectl';
 import type { Session } from '../../../lib/cli/cluster/session';
-import { dump } from '../../../lib/cli/databases/dumps/dump';
+import { checkDumpOfPast, dump } from '../../../lib/cli/databases/dumps/dump';
 import { inputFrom } from '../../../lib/cli/databases/dumps/input';
 import { load } from '../../../lib/cli/databases/dumps/load';
 import { mysqlDumper } from '../../../lib/cli/databases/dumps/mysql-dumper';
@@ -18,6 +18,7 @@ import { folderWith, invoke } from '../invoke';
 
 const DATABASE = { name: 'shop', owner: 'shop', secretName: 'secret' };
 const [OF_POSTGRESQL, OF_MYSQL] = ['--\n-- PostgreSQL database dump\n--\n', '-- MySQL dump 10.13\n'];
+const CALL = { options: {}, warn: () => {} };
 /** Runs the command of an `exec` on this machine. */
 const EXEC = 'while [ "$1" != -- ]; do shift; done; shift; "$@"';
 
@@ -53,7 +54,7 @@ describe('dump', () => {
     }), { seed: 1, numRuns: runs(2000) }));
 
   test('fails if kubectl ends early with the exit code 0', async () => {
-    await expect(dump(serverWith('echo COPY'), [], new PassThrough(), () => {})).rejects
+    await expect(dump(serverWith('echo COPY'), [], new PassThrough(), CALL)).rejects
       .toThrow('the dump is incomplete');
   });
 
@@ -83,14 +84,24 @@ describe('dump', () => {
   test.each([
     ['', true, true], ['--where a --ignore_table shop.b', true, true], ['-w a', true, true], ['-B', true, true],
     ['--no-data', true, false], ['places', false, true], ['--hex-blob items', false, false], ['-ct', false, true],
-  ])('of MySQL with "%s" has routines: %s, and warns of a FLOAT: %s', async (line, hasRoutines, warns) => {
-    const server = serverWith('echo \'["float", "places", "latitude"]\'', 'mysql');
-    const warnings: string[] = [];
+    ['--ignore-table=shop.places', true, false],
+  ])('of MySQL with "%s" has routines: %s, and has a rounded FLOAT: %s', async (line, hasRoutines, isRounded) => {
+    const server = serverWith(`case "$*" in *information_schema*) echo '["float", "places", "latitude"]' ;;
+      *) echo places.latitude ;; esac`, 'mysql');
+    const [args, warn] = [line.split(' ').filter(Boolean), jest.fn()];
 
-    const command = await mysqlDumper(server, line.split(' ').filter(Boolean), (one) => warnings.push(one));
+    const command = await mysqlDumper(server, args, { options: { allow: ['changed-values'] }, warn });
 
     expect([command.includes('--routines'), command.includes('--events')]).toEqual([hasRoutines, hasRoutines]);
-    expect(warnings).toEqual(warns ? [expect.stringContaining('places.latitude may not be exact')] : []);
+    expect(warn.mock.calls).toEqual(isRounded ? [[expect.stringContaining('round values of places.latitude')]] : []);
+  });
+
+  test('of the past stops if it would set sequences back', () => {
+    const check = (...args: string[]) => () => checkDumpOfPast(serverWith(''), args, CALL);
+
+    expect(check('--data-only')).toThrow('--allow sequences-set-back');
+    expect(check('-at', 'items')).toThrow('--allow sequences-set-back');
+    expect(check('-t', 'a', '-ta')).not.toThrow();
   });
 });
 
@@ -112,12 +123,12 @@ describe('load', () => {
     `case "$*" in *secret*) printf cGFzc3dvcmQ= ;; *count*) echo ${tables} ;; *) ${loader} ;; esac`;
 
   test('names the place, and loads no dump over tables without --replace', async () => {
-    await expect(load(serverWith(answering(3, 'exit 0')), sourceOf(OF_POSTGRESQL), false, () => {})).rejects
+    await expect(load(serverWith(answering(3, 'exit 0')), sourceOf(OF_POSTGRESQL), CALL)).rejects
       .toThrow('the database shop of orders in the namespace dev of the cluster \'laptop\' has 3 tables: add');
   });
 
   test('fails without the confirmation of the pod, although kubectl exits with 0', async () => {
-    await expect(load(serverWith(answering(0, 'exit 0')), sourceOf(OF_POSTGRESQL), false, () => {})).rejects
+    await expect(load(serverWith(answering(0, 'exit 0')), sourceOf(OF_POSTGRESQL), CALL)).rejects
       .toThrow('It has either all of the input, or what it had before');
   });
 

@@ -16,7 +16,7 @@ async function sent(given: string | Buffer, size = 1000, script = new MysqlScrip
   const bytes = typeof given === 'string' ? Buffer.from(given, 'latin1') : given;
   const length = Math.ceil(bytes.length / size);
   const chunks = Readable.from(Array.from({ length }, (_, i) => bytes.subarray(i * size, (i + 1) * size)));
-  const input = { kind: 'dump' as const, chunks, compressions: typeof given === 'string' ? 0 : 1 };
+  const input = { kind: 'dump' as const, hasHeader: true, chunks, compressions: typeof given === 'string' ? 0 : 1 };
   const text = (await buffer(Readable.from(adapted(script, input)))).toString('latin1');
   expect(text.endsWith(END)).toBe(true);
   return text.slice(0, -END.length);
@@ -123,3 +123,38 @@ test.each([
 
 test('a dump of several databases is refused', () =>
   expect(sent(`${HEADER}USE \`a\`;\nUSE \`b\`;\n`)).rejects.toThrow('several databases'));
+
+test.each([
+  ['drop table t;', 'DROP'], ['/*!40000 TRUNCATE t */;', 'TRUNCATE'], ['alter table t drop column a;', 'DROP'],
+  ['with a as (select 1) delete from t;', 'DELETE'], ['replace into t values (1);', 'REPLACE'], ['call p();', 'CALL'],
+  ['insert into t values (1) on duplicate key update a = 1;', 'UPDATE'], ['drop temporary table t;', undefined],
+  [`insert into t values ('update', replace('a', 'b', 'c')); -- delete`, undefined],
+  ['alter table t add foreign key (a) references u (a) on delete cascade; select 1 for update;', undefined],
+])('the script %j is destructive by %s', async (given, word) => {
+  const found = jest.fn();
+
+  await sent(given, 1000, new MysqlScript('shop', true, found));
+
+  expect(found.mock.calls).toEqual([...word ? [['destructive-script', word]] : [], ['unproven-input']]);
+});
+
+test.each([
+  ['12345678901234567.89', true], ['123456789012345678901', true], ['18446744073709551615', false],
+  ['0.30000000000000004', false], ['1.1000000000000000000', false], ['\\"12345678901234567.89\\"', false],
+])('a dump with %s inside of JSON would be rounded: %s', async (number, isRounded) => {
+  const found = jest.fn();
+  const rows = `INSERT INTO t VALUES (1, '{\\"a\\": ${number}}');`;
+
+  await sent(`${HEADER}${table('j json')}\n${rows}\n${TRAILER}`, 1000, new MysqlScript('shop', false, found));
+
+  expect(found.mock.calls.map(([id]) => id)).toEqual(isRounded ? ['changed-values'] : []);
+});
+
+test('an endless line is refused', async () => {
+  const chunks = (async function* () {
+    for (const chunk = Buffer.alloc(2 ** 24, 'x'); ;) yield chunk;
+  })();
+  const input = { kind: 'script' as const, hasHeader: false, chunks, compressions: 0 };
+
+  await expect(buffer(Readable.from(adapted(new MysqlScript('shop', false), input)))).rejects.toThrow('256 MiB');
+});

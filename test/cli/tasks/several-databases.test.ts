@@ -1,4 +1,5 @@
 import { Readable } from 'stream';
+import { dump } from '../../../lib/cli/databases/dumps/dump';
 import { load } from '../../../lib/cli/databases/dumps/load';
 import { serverCalled } from '../../../lib/cli/databases/server';
 import { aChart, aDatabase, objectsOf } from '../../given';
@@ -19,15 +20,15 @@ describe('a server with several databases', () => {
     expect(await open(given)).toMatchObject({ server: { database: { name } }, warnings: [] });
   });
 
-  test('names its choice if an earlier release has not recorded the order', async () => {
-    expect((await open(undefined, true)).warnings)
-      .toEqual(['warning: using the database other: select one of other, shop with --database']);
+  test('needs a choice if an earlier release has not recorded the order', async () => {
+    await expect(open(undefined, true)).rejects.toThrow('set --database to one of other, shop');
+    expect(await open('shop', true)).toMatchObject({ server: { database: { name: 'shop' } } });
   });
 
-  test.each([false, true])('takes no load without --database', async (isOfEarlierRelease) => {
-    const { server } = await open(undefined, isOfEarlierRelease);
+  test('takes no load and gives no dump without --database', async () => {
+    const [{ server }, invocation] = [await open(), { options: { replace: true }, warn: () => {} }];
 
-    await expect(load(server, Readable.from([]), true,
-      () => {})).rejects.toThrow('set --database to one of other, shop');
+    await expect(load(server, Readable.from([]), invocation)).rejects.toThrow('set --database to one of other, shop');
+    await expect(dump(server, [], process.stdout, invocation)).rejects.toThrow('set --database to one of other, shop');
   });
 });

@@ -33,7 +33,6 @@ const OF_ANOTHER_SERVER = IS_MYSQL
     CREATE TABLE people (name heroku_ext.citext); INSERT INTO people VALUES ('Müller');
     CREATE VIEW names AS SELECT upper(name::text COLLATE unicode) name FROM people;
     -- PostgreSQL database dump complete\n`;
-const STOP_AT_ERROR = IS_MYSQL ? '' : '-v ON_ERROR_STOP=1';
 const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) from recent`;
 const SESSIONS = IS_MYSQL
   ? `select count(*) from information_schema.processlist
@@ -43,7 +42,10 @@ const SESSIONS = IS_MYSQL
 const developer = new Developer(NAMESPACE);
 const sql = (name: string, text: string): Promise<string> =>
   developer.succeeds(`cli shell database --database ${name} -- ${IS_MYSQL ? '-N' : '-Atq -v ON_ERROR_STOP=1'}`, text);
-const [DUMP, LOAD] = ['cli dump database', 'cli load database --database target'];
+const DUMP = 'cli dump database --database source';
+const DUMP_TARGET = 'cli dump database --database target';
+const LOAD = `cli load database --database target -n ${NAMESPACE}`;
+const REPLACE_BY_ANY = `${LOAD} --replace --allow unproven-input`;
 
 beforeAll(async () => {
   await developer.logIn();
@@ -87,7 +89,7 @@ describe('load', () => {
 
     const results = await Promise.all([
       `${DUMP} > /dev/null`,
-      `KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false ${DUMP} --database target | { sleep 70; cat > /dev/null; }`,
+      `KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false ${DUMP_TARGET} | { sleep 70; cat > /dev/null; }`,
     ].map((script) => developer.sh(script)));
 
     await locked;
@@ -100,7 +102,7 @@ describe('load', () => {
     expect(await developer.sh(`${DUMP} -- --no-such-option | ${LOAD} --replace || echo "\${PIPESTATUS[@]}"`))
       .toMatchObject({ stdout: '2 2\n' });
     // the load waits for the locks of the dump, unless all of that fits into the buffers on its way
-    const { code, stderr } = await developer.sh(`${DUMP} --database target | ${LOAD} --replace`);
+    const { code, stderr } = await developer.sh(`${DUMP_TARGET} | ${LOAD} --replace`);
     expect(code).toBe(stderr.includes('Loaded.') ? 0 : 2);
     expect(await sql('target', DIGEST)).toBe(before);
     await waitFor('the end of the dump\'s session', 60, async () => await sql('source', SESSIONS) === '0');
@@ -122,9 +124,9 @@ describe('load', () => {
     const before = await sql('target', DIGEST);
     const error = 'echo "create table bad (a nope);"';
 
-    const late = await developer.sh(`{ cat dump; ${error}; } | ${LOAD} --replace`);
-    const early = await developer.sh(`{ ${error}; yes 'select 1;'; } | ${LOAD} --replace || echo "\${PIPESTATUS[1]}"`);
-    const client = await developer.sh(`{ ${error}; cat dump; } > bad; cli shell database -- ${STOP_AT_ERROR} < bad`);
+    const late = await developer.sh(`{ cat dump; ${error}; } | ${REPLACE_BY_ANY}`);
+    const early = await developer.sh(`{ ${error}; yes 'select 1;'; } | ${REPLACE_BY_ANY} || echo "\${PIPESTATUS[1]}"`);
+    const client = await developer.sh(`{ ${error}; cat dump; } > bad; cli shell database < bad`);
 
     expect([late.code, late.stderr]).toEqual([2, expect.stringContaining('has what it had before')]);
     expect([early.stdout, client.code]).toEqual(['2\n', IS_MYSQL ? 1 : 3]);
@@ -137,7 +139,7 @@ describe('load', () => {
       : `pg_stat_activity where wait_event = 'PgSleep'`;
 
     const { code, stderr } = await developer.sh(`echo 'create table late (id int primary key); ${pause};' > late
-      set -m; node "$E2E_CLI" load database late --database target --replace &
+      set -m; node "$E2E_CLI" load database late --database target -n ${NAMESPACE} --replace --allow unproven-input &
       until cli shell database 2> /dev/null <<< "select 'paused' from ${isPausing};" | grep paused; do kill -0 $!; done
       kill -INT -$!; wait $!`);
 
@@ -150,7 +152,8 @@ describe('load', () => {
     const { stderr } = await developer.sh(`echo '${seeds}' | ${LOAD}`);
 
     for (const second of ['insert into seeds values (1)', 'drop table seeds; create table bad (a nope)']) {
-      expect(await developer.sh(LOAD, `insert into seeds values (2); ${second};`)).toMatchObject({ code: 2 });
+      expect(await developer.sh(`${LOAD} --allow destructive-script`, `insert into seeds values (2); ${second};`))
+        .toMatchObject({ code: 2 });
     }
 
     expect(stderr).toMatch(/can't know that it is whole\nLoaded/);
@@ -162,7 +165,7 @@ describe('load', () => {
     await developer.succeeds(`${LOAD} --replace foreign`);
     await sql('target', IS_MYSQL ? 'do 1' : 'alter extension citext set schema public');
 
-    await developer.succeeds('cli load database --database target --replace < foreign');
+    await developer.succeeds(`${LOAD} --replace < foreign`);
 
     expect(await sql('target', 'select name from names')).toBe('MÜLLER');
     expect(await developer.succeeds('cli dump database --database target')).toContain('Müller');
@@ -170,9 +173,9 @@ describe('load', () => {
 
   if (IS_MYSQL) {
     test('leaves no database or user behind, and dumps only the named table', async () => {
-      const { stdout, stderr } = await developer.sh(`${DUMP} --database target -- people`);
+      const { code, stdout } = await developer.sh(`${DUMP_TARGET} -- people`);
 
-      expect([stdout.includes('FUNCTION'), stderr]).toEqual([false, expect.stringContaining('people.height may not')]);
+      expect([code, stdout.includes('FUNCTION')]).toEqual([0, false]);
       expect(await sql('target', 'show databases; select user from mysql.user')).not.toContain('_load_');
       expect(await sql('target', 'show create function answer\\G')).toContain('DEFINER=`target`');
     });

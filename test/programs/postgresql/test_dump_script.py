@@ -3,6 +3,7 @@ import gzip
 import io
 import random
 import unittest
+from unittest import mock
 
 from cdk8s_patterns.postgresql.dumps import statements as rules
 from cdk8s_patterns.postgresql.dumps.adaptation import HEADER, TRAILER, Adaptation
@@ -155,3 +156,36 @@ class Scripts(unittest.TestCase):
         self.assertEqual(b'select 1;\n', adapted(b'\\c shop\nselect 1;', adaptation=Adaptation(in_place=b'shop')))
         with self.assertRaisesRegex(InvalidDump, 'connects to the database other'):
             adapted(b'\\c other\nselect 1;', adaptation=Adaptation(in_place=b'shop'))
+
+    def test_one_that_can_delete_or_overwrite_data_stops_at_its_keyword(self):
+        for given, word in [
+            (b'drop table t;', 'DROP'), (b'select 1; /* a */ Truncate t;', 'TRUNCATE'),
+            (b'update t set a = 1', 'UPDATE'),
+            (b'alter table t drop a;', 'DROP'), (b'with d as (delete from t returning 1) select 1;', 'DELETE'),
+            (b'insert into t values (1) on conflict (a) do update set b = 1;', 'UPDATE'),
+            (b"do $$ begin if true then delete from t; end if; end $$;", 'DELETE'),
+        ]:
+            with self.subTest(given), self.assertRaisesRegex(InvalidDump, 'harm destructive-script: ' + word):
+                adapted(given, adaptation=Adaptation(stops_at=['destructive-script']))
+
+    def test_one_that_only_adds_does_not_stop(self):
+        for given in [
+            b"""insert into "drop" values ('delete', E'\\' drop', $a$ update $a$) on conflict do nothing;""",
+            b'alter table t add foreign key (a) references u on delete cascade, alter b drop not null;',
+            b'create trigger t after delete on t execute function f();', b'select updated from t for update;',
+        ]:
+            with self.subTest(given):
+                self.assertEqual(given + b'\n', adapted(given, adaptation=Adaptation(stops_at=['destructive-script'])))
+
+    def test_rows_that_the_owner_cannot_write_stop_it(self):
+        adaptation = Adaptation(protected=[b'cron.job'], stops_at=['left-out-rows'])
+        with self.assertRaisesRegex(InvalidDump, 'harm left-out-rows: cron.job'):
+            adapted(b'COPY cron.job (a) FROM stdin;\n1\tnightly\n\\.\n', adaptation=adaptation)
+
+    @mock.patch('cdk8s_patterns.postgresql.dumps.script.MAX_STATEMENT_BYTES', 100)
+    def test_a_statement_has_a_limit_and_a_row_has_none(self):
+        for given in [b'select 1;\n' * 50, b'COPY t FROM stdin;\n' + b'x' * 600_000 + b'\n\\.\n']:
+            self.assertEqual(given, adapted(given))
+        for given in [b'select ' + b'1' * 100 + b';', b'select 1' + b'\n+ 1' * 50 + b';']:
+            with self.assertRaisesRegex(InvalidDump, 'a statement of more than'):
+                adapted(given)

@@ -1,4 +1,4 @@
-import { Command, InputError, Invocation } from '../../terminal';
+import { Command, InputError, Invocation, stopAt } from '../../terminal';
 import type { Session } from '../session';
 import { DEVELOPMENT, PREVIEW } from './targets';
 
@@ -7,14 +7,22 @@ export const CONFIRM_OPTIONS: Command['options'] = {
   confirm: { value: 'STAGE', description: 'Confirms the loss of data in this stage, instead of a prompt' },
 };
 
+/** The harm at which `confirmEmptying` stops outside of a stage. */
+export const UNCONFIRMED_LOSS = 'unconfirmed-loss';
+
+/** Whether the data of a session is there to be thrown away, which only its stage can tell. */
+export function isDisposable({ stage }: Pick<Session, 'stage'>): boolean {
+  return stage !== undefined && [DEVELOPMENT, PREVIEW].includes(stage.name);
+}
+
 /**
  * Returns once the user has named the stage in which data is about to be deleted. Development and previews need no
  * confirmation. `action` continues a sentence, such as `drops the 12 tables of database`.
  */
 export async function confirmEmptying(session: Session, invocation: Invocation, action: string): Promise<void> {
-  const [{ stage, namespace }, { options, ask, warn }] = [session, invocation];
+  const [{ stage, namespace }, { options, ask }] = [session, invocation];
   const expected = stage?.name ?? namespace;
-  const isNeeded = stage !== undefined && ![DEVELOPMENT, PREVIEW].includes(stage.name);
+  const isNeeded = stage !== undefined && !isDisposable(session);
   const answer: string | undefined = options.confirm
     ?? (isNeeded ? await ask?.(`This ${action} in ${expected}. To continue, type ${expected}:`) : undefined);
   if (answer === undefined && isNeeded) {
@@ -24,7 +32,8 @@ export async function confirmEmptying(session: Session, invocation: Invocation, 
     throw new InputError(`the confirmation must be '${expected}', got '${answer}': nothing was changed`);
   }
   if (stage === undefined && answer === undefined && (options.namespace === undefined || /prod/.test(namespace))) {
-    warn(`warning: this ${action} in the namespace ${namespace} without a confirmation, which only a stage needs `
-      + '(docs/reference/stages.md)');
+    const message = `this ${action} in the namespace ${namespace}, which may be production: `
+      + `name it with --confirm ${namespace}`;
+    stopAt(invocation, [{ id: UNCONFIRMED_LOSS, message }]);
   }
 }

@@ -1,6 +1,6 @@
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { checkDumpOfPast, dump, loadCopy, serverCalled } from '../../databases';
-import { Command, ExitCode, InputError } from '../../terminal';
+import { DUMP_HARMS, checkDumpOfPast, dump, loadCopy, serverCalled } from '../../databases';
+import { Command, ExitCode, InputError, allowOption } from '../../terminal';
 
 /** The options with which pg_dump and mysqldump write to the disk of their pod. */
 const OUTPUT_OPTION = /^(--file|--result[-_]file|--tab)(=|$)/;
@@ -11,7 +11,8 @@ export const command: Command = {
     + 'The arguments are those of pg_dump or mysqldump.',
   options: {
     at: { value: 'TIME', description: 'Dumps a copy from the backups, as of a time such as \'10m ago\'' },
-    database: { value: 'NAME', description: 'The database, instead of the first declared one' },
+    database: { value: 'NAME', description: 'The database, if several are declared' },
+    allow: allowOption(DUMP_HARMS),
     ...NAMESPACE_OPTIONS,
   },
   async run(invocation) {
@@ -29,9 +30,9 @@ export const command: Command = {
       throw new InputError(`'${inPod}' would write the dump to the disk of the pod: give FILE after ${name} instead`);
     }
     if (copy) {
-      checkDumpOfPast(server, passed, warn);
+      checkDumpOfPast(server, passed, invocation);
     }
-    await dump(server, passed, file === '-' ? process.stdout : file, warn);
+    await dump(server, passed, file === '-' ? process.stdout : file, invocation);
     return ExitCode.OK;
   },
 };

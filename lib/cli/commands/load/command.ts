@@ -1,9 +1,9 @@
 import { createReadStream, openSync, statSync } from 'fs';
 import type { Readable } from 'stream';
 import { isatty } from 'tty';
-import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { confirmReplacement, load, serverCalled } from '../../databases';
-import { Command, ExitCode, InputError } from '../../terminal';
+import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, UNCONFIRMED_LOSS, openSession } from '../../cluster';
+import { LOAD_HARMS, confirmReplacement, load, serverCalled } from '../../databases';
+import { Command, ExitCode, InputError, allowOption } from '../../terminal';
 
 const BUFFER_BYTES = 256 * 1024;
 
@@ -14,18 +14,19 @@ export const command: Command = {
   options: {
     replace: { description: 'Drops all tables of the database, once the input has loaded' },
     database: { value: 'NAME', description: 'The database, if several are declared' },
+    allow: allowOption([...LOAD_HARMS, UNCONFIRMED_LOSS]),
     ...CONFIRM_OPTIONS,
     ...NAMESPACE_OPTIONS,
   },
   async run(invocation) {
-    const { args: [name, file = '-', ...others], options, warn } = invocation;
+    const { args: [name, file = '-', ...others], options } = invocation;
     if (others.length > 0) {
       throw new InputError(`load takes one FILE, got also '${others[0]}': load one after the other`);
     }
     const input = inputOf(file);
     const server = await serverCalled(name, await openSession(invocation, { writes: true }), options.database);
     await confirmReplacement(server, invocation);
-    await load(server, input, options.replace === true, warn);
+    await load(server, input, invocation);
     return ExitCode.OK;
   },
 };

@@ -46,6 +46,8 @@ const FIRST_OBJECT = /(?:^|\0)(?:(COPY|INSERT|REPLACE) |CREATE (?!DATABASE )|DRO
 export interface Input {
   /** A `dump` creates its tables, so it needs an empty database. A dump of rows alone counts as a `script`. */
   readonly kind: 'dump' | 'script';
+  /** Whether it begins like the output of a dump program. Only then can its end show that it is whole. */
+  readonly hasHeader: boolean;
   /** How often it is compressed with gzip. */
   readonly compressions: number;
   /** All of its bytes. */
@@ -68,7 +70,8 @@ export async function inputFrom(source: AsyncIterable<Buffer>, engine: string): 
     plain = beginningOf(plain.subarray(0, HEAD_BYTES));
   }
   const text = plain.toString('latin1', 0, HEAD_BYTES).replace(/^\xef\xbb\xbf/, '');
-  return { kind: kindOf(text, engine), compressions, chunks };
+  const hasHeader = PROGRAMS.some(({ header }) => header.test(text));
+  return { kind: kindOf(text, engine), hasHeader, compressions, chunks };
 }
 
 function beginningOf(compressed: Buffer): Buffer {

@@ -1,10 +1,12 @@
 import type { Readable } from 'stream';
+import { isDisposable } from '../../cluster';
 import { untilInterrupted } from '../../system';
-import { InputError, Terminal } from '../../terminal';
+import { InputError, Invocation, Terminal } from '../../terminal';
 import { runFed } from '../fed-program';
 import type { Database, Server } from '../server';
-import { outputOfClient, placeOf, sqlOf } from '../transfer';
+import { outputOfClient, placeOf, requireChoice, sqlOf } from '../transfer';
 import { inputFrom } from './input';
+import { HARM_LINE, LoadGuard } from './load-guard';
 import { LoadProgram, Loader, UNCHANGED } from './loader';
 import { MYSQL_LOADER } from './mysql-loader';
 import { POSTGRESQL_LOADER } from './postgresql-loader';
@@ -15,22 +17,22 @@ const AS_BEFORE = 'The database has what it had before';
 const MAX_WARNINGS = 1000;
 const CANCEL_MS = 1000;
 
+type Call = Pick<Invocation, 'options' | 'warn'>;
+
 /** Loads a dump or a script as the owner of the server's database. Throws unless the server has confirmed all of it. */
-export async function load(server: Server, source: Readable, replace: boolean, warn: Terminal['warn']): Promise<void> {
+export async function load(server: Server, source: Readable, invocation: Call): Promise<void> {
   try {
-    await loadFrom(server, source, replace, warn);
+    await loadFrom(server, source, invocation);
   } finally {
     // a pipe that is still open would keep this process running
     source.destroy();
   }
 }
 
-async function loadFrom(server: Server, source: Readable, replace: boolean, warn: Terminal['warn']): Promise<void> {
+async function loadFrom(server: Server, source: Readable, invocation: Call): Promise<void> {
+  const [replace, { warn }] = [invocation.options.replace === true, invocation];
   const [database, loader] = sqlOf<Loader>(server, 'a load', LOADERS);
-  if (server.choices !== undefined) {
-    throw new InputError(`${server.name} has several databases, and a load must name its target: `
-      + `set --database to one of ${server.choices.join(', ')}`);
-  }
+  requireChoice(server, 'a load');
   const query = (sql: string): Promise<string> => outputOfClient(server, [...loader.queryArguments, sql]);
   const [count, password, input] = await Promise.all([
     query(loader.countTables), passwordOf(server, database), inputFrom(source, server.engine),
@@ -41,19 +43,29 @@ async function loadFrom(server: Server, source: Readable, replace: boolean, warn
       + 'add --replace to drop all of its tables, or load into an empty one. '
       + 'To add the tables of an SQL dump to them, run it with shell --file, after a look at its DROP statements');
   }
+  const target = { place: placeOf(server), hasTables, isDisposable: isDisposable(server.session) };
+  const guard = new LoadGuard(invocation, target);
+  if (!input.hasHeader) {
+    guard.found('unproven-input');
+  }
   const action = !hasTables ? 'loading into' : replace ? `replacing the ${tables} of` : 'running the script in';
   warn(`${action} ${placeOf(server)}, as its owner ${database.owner}`);
-  const run = (program: LoadProgram): Promise<void> => runProgram(server, loader, program, warn);
-  await loader.load(input, { database, password, replace, hasTables, warn, query, run });
+  const run = (program: LoadProgram): Promise<void> => runProgram(server, loader, program, guard, warn);
+  await loader.load(input, { database, password, replace, hasTables, guard, warn, query, run });
   const warnings = await query(loader.warnings).catch(() => '');
   warnings.split('\n').filter(Boolean).forEach((line) => warn(`warning: ${line}`));
   warn('Loaded.');
 }
 
-async function runProgram(server: Server, loader: Loader, program: LoadProgram, warn: Terminal['warn']): Promise<void> {
+async function runProgram(
+  server: Server, loader: Loader, program: LoadProgram, guard: LoadGuard, warn: Terminal['warn'],
+): Promise<void> {
   const [advice, shown] = [new Set<string>(), new Set<string>()];
+  const harms: string[] = [];
   const onErrorLine = (line: string): void => {
-    if (!shown.has(line)) {
+    if (line.startsWith(HARM_LINE)) {
+      harms.push(line);
+    } else if (!shown.has(line)) {
       warn(line);
     }
     if (line.startsWith('WARNING') && shown.size < MAX_WARNINGS) {
@@ -68,6 +80,10 @@ async function runProgram(server: Server, loader: Loader, program: LoadProgram, 
     const streams = { input, output: 'ignore' as const, onErrorLine, signal: controller.signal };
     return { ...await runFed(server, command, streams).finally(() => clearInterval(timer)), signal: streams.signal };
   });
+  if (code === UNCHANGED) {
+    guard.rethrow();
+    harms.forEach((line) => guard.reported(line));
+  }
   if (code === 0 && signal.aborted && !program.isRehearsal) {
     warn('warning: it was too late to stop the load');
   } else if (code !== 0 || signal.aborted) {

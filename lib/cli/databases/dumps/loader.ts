@@ -1,5 +1,6 @@
 import type { Database } from '../server';
 import type { Input } from './input';
+import type { LoadGuard } from './load-guard';
 
 /** The exit code with which a program in the pod says that the database has what it had before. */
 export const UNCHANGED = 3;
@@ -25,6 +26,7 @@ export interface LoadSettings {
   readonly password: string;
   readonly replace: boolean;
   readonly hasTables: boolean;
+  readonly guard: LoadGuard;
   readonly warn: (line: string) => void;
   /** Runs a statement with all privileges, and returns its values. */
   readonly query: (sql: string) => Promise<string>;

@@ -9,6 +9,7 @@ import type { Input } from './input';
 import type { LoadProgram, LoadSettings, Loader } from './loader';
 import { LOAD_BESIDE, REHEARSE, RUN_IN_PLACE } from './mysql-programs';
 import { MysqlScript } from './mysql-script';
+import { limited } from './mysql-splitter';
 
 const BUFFER_BYTES = 256 * 1024;
 const RUNNING_DUMPS = `select count(*) from performance_schema.session_connect_attrs a
@@ -41,6 +42,8 @@ export const MYSQL_LOADER: Loader = {
       + 'or raise group_replication_transaction_size_limit in parameters of the engine'],
     [/^ERROR 1273/, 'MySQL lacks that collation: replace it in the file by one of SHOW COLLATION'],
     [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
+    [/^ERROR 6125/, 'A foreign key refers to columns without a unique key: add one, '
+      + 'or set restrict_fk_on_non_standard_key to OFF in parameters of the engine'],
     [/^ERROR 1064/, 'MySQL doesn\'t have that syntax: change the statement in that line of the file'],
     [/^ERROR .*cdk8s_patterns_load_/, 'The database that the error names was the temporary one of the load'],
     [/^ERROR 1067/, 'If that default is a zero date, begin the file with SET sql_mode = \'\';'],
@@ -49,7 +52,7 @@ export const MYSQL_LOADER: Loader = {
   ],
   async load(input, settings) {
     const isInPlace = settings.hasTables && !settings.replace;
-    const script = new MysqlScript(settings.database.name, isInPlace);
+    const script = new MysqlScript(settings.database.name, isInPlace, (id, detail) => settings.guard.found(id, detail));
     await (isInPlace ? runInPlace(script, input, settings) : loadBeside(script, input, settings));
     script.notes.forEach((line) => settings.warn(line));
   },
@@ -75,8 +78,9 @@ async function runInPlace(script: MysqlScript, input: Input, settings: LoadSetti
     for await (const chunk of adapted(script, input)) {
       await file.appendFile(chunk);
     }
-    if (script.commits) {
-      settings.warn('MySQL can\'t undo all statements of this script, so it first runs on empty copies of the tables');
+    if (script.commits || (script.isLenient && settings.guard.stopsAt.includes('changed-values'))) {
+      settings.warn(`MySQL ${script.commits ? 'can\'t undo all statements' : 'may change values'} of this script, `
+        + 'so it first runs on empty copies of the tables');
       await settings.run({
         ...program(REHEARSE),
         isRehearsal: true,
@@ -113,13 +117,13 @@ async function* contentOf(file: FileHandle): AsyncGenerator<Buffer> {
   }
 }
 
-function programOf(
-  text: string, sql: AsyncIterable<Buffer>, { database: { name, owner }, password, replace, query }: LoadSettings,
-): Program {
+function programOf(text: string, sql: AsyncIterable<Buffer>, settings: LoadSettings): Program {
+  const { database: { name, owner }, password, replace, guard, query } = settings;
+  const exact = guard.stopsAt.includes('changed-values') ? 'exact' : '';
   const quoted = `\`${name.replace(/`/g, '``')}\``;
   const inGrants = quoted.replace(/_/g, '\\_');
   return {
-    command: ['sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : ''],
+    command: ['sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : '', exact],
     input: (async function* () {
       // a policy for passwords may require all kinds of characters
       yield `${password}\nAa1-${randomBytes(14).toString('hex')}\n`;
@@ -146,7 +150,7 @@ export async function* adapted(script: MysqlScript, { chunks, compressions }: In
     if (end > 0) {
       yield Buffer.from(adapt(rest + chunk.toString('latin1', 0, end)), 'latin1');
     }
-    rest = (end > 0 ? '' : rest) + chunk.toString('latin1', end);
+    rest = limited((end > 0 ? '' : rest) + chunk.toString('latin1', end));
   }
   yield Buffer.from(adapt(`${rest}\n`) + script.end(), 'latin1');
 }

@@ -1,6 +1,8 @@
 // The shell scripts that load in the primary. They run to their end also if the connection to the command is lost.
 // The first lines of their input are the password of the owner, and a random one for a temporary user.
 // Their arguments are the database, its owner, and the database as a statement and as SHOW GRANTS write it.
+// With a sixth argument, a value that the server changes fails a load into the temporary database.
+import { HARM_LINE } from './load-guard';
 import { UNCHANGED } from './loader';
 import { LOADED } from './mysql-script';
 
@@ -11,11 +13,14 @@ const VERDICT = `
 }
 /^Warning \\(Code 1366\\): Incorrect string/ { damaged = 1 }
 { last = $0 }
-END { exit last != "${LOADED}" || (damaged && strict) }`;
+END {
+  if (last != "${LOADED}" || (damaged && strict)) exit 1
+  if (shown && strict && exact) { print "${HARM_LINE}changed-values: as the lines above say" | "cat >&2"; exit 1 }
+}`;
 
 /** With `--binary-mode`, the client runs none of its own commands. */
 const CLIENTS = `
-database=$1 owner=$2 stage=
+database=$1 owner=$2 exact=$6 stage=
 trap '' HUP PIPE
 IFS= read -r password && IFS= read -r secret || exit ${UNCHANGED}
 superuser=$(cat /dev/shm/system-passwords/superuser)
@@ -26,7 +31,8 @@ client() (
 )
 root() { printf '%s\\n' "$2" | client root "$superuser" "$1"; }
 run() {
-  client "$1" "$2" "$3" --show-warnings --init-command="set autocommit = 0$4" | awk -v strict="$stage" '${VERDICT}'
+  client "$1" "$2" "$3" --show-warnings --init-command="set autocommit = 0$4" |
+    awk -v strict="$stage" -v exact="$exact" '${VERDICT}'
 }
 client "$owner" "$password" "$database" --execute='do 1' < /dev/null || exit ${UNCHANGED}`;
 

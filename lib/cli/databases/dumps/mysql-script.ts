@@ -1,4 +1,6 @@
 import { InputError } from '../../terminal';
+import type { LoadHarm } from './load-guard';
+import { LONG_NUMBER, destructiveWordOf, hasRoundedNumber } from './mysql-harms';
 import { removeDefiner, removeQualifiers, replaceCollations } from './mysql-names';
 import { MysqlSplitter, Part } from './mysql-splitter';
 import { MysqlTables } from './mysql-tables';
@@ -10,6 +12,8 @@ const HEADER = /^-- (MySQL|MariaDB) dump /;
 const TRAILER = /^-- Dump completed/;
 const SOURCE = /^-- Host: .* Database: (\S+)/;
 const ROWS = /^(?:INSERT|REPLACE) +(?:IGNORE +)?INTO +(?:`([^`]+)`|(\w+))\s*(?:\([^()]*\)\s*)?VALUES/i;
+/** Rows with these words are looked at closely, because they may overwrite others. */
+const OVERWRITING = /^REPLACE|\bUPDATE\b/i;
 /** Far below the group's limit for a transaction, and enough that single rows don't each wait for the group. */
 const TRANSACTION_BYTES = 256 * 1024;
 /** A statement is recognised by this many tokens. */
@@ -31,6 +35,9 @@ const TRANSACTIONAL = /^(INSERT|REPLACE|UPDATE|DELETE|SELECT|WITH|DO|SHOW|SET(?!
 export class MysqlScript {
   /** Whether a statement commits by itself, as each change of the schema does. */
   public commits = false;
+  /** Whether it lets the server change a value that doesn't fit, instead of failing. */
+  public isLenient = false;
+  private readonly withJson = new Set<string>();
   private readonly leftOut = new Set<string>();
   private readonly changes = new Set<string>();
   private readonly tables = new MysqlTables(this.changes);
@@ -42,8 +49,11 @@ export class MysqlScript {
   private hasStatements = false;
   private uncommitted = 0;
 
-  /** `isInPlace`: whether it runs among the app's tables, as one transaction. */
-  constructor(private readonly database: string, private readonly isInPlace: boolean) {
+  /** `isInPlace`: whether it runs among the app's tables, as one transaction. `found` may throw. */
+  constructor(
+    private readonly database: string, private readonly isInPlace: boolean,
+    private readonly found: (harm: LoadHarm, detail?: string) => void = () => {},
+  ) {
     this.names = new Set([database]);
   }
 
@@ -65,6 +75,9 @@ export class MysqlScript {
     const last = text === undefined ? '' : this.part({ kind: 'statement', text });
     if (!this.hasStatements && this.state === 'script') {
       throw new InputError('the input has no statement: check the command that wrote it');
+    }
+    if (this.state !== 'complete') {
+      this.found('unproven-input');
     }
     return `${last}\nDELIMITER ;\nCOMMIT;\nSELECT '${LOADED}';\n`;
   }
@@ -93,6 +106,10 @@ export class MysqlScript {
     }
     this.state = this.state === 'complete' && text !== '' ? 'script' : this.state;
     const [, quoted, table = quoted] = ROWS.exec(text) ?? [];
+    this.isLenient ||= /^\w+\s+IGNORE\b/i.test(text);
+    if (table !== undefined) {
+      this.checkRows(table, text);
+    }
     const adapted = table !== undefined && !this.tables.hasGenerated(table) ? text : this.statement(text);
     if (adapted === undefined) {
       return breaksOf(text);
@@ -120,7 +137,9 @@ export class MysqlScript {
       return undefined;
     }
     this.commits ||= !TRANSACTIONAL.test(head);
+    this.checkDestruction(tokens);
     if (/^SET .*SQL_MODE = /.test(head)) {
+      this.isLenient = true;
       this.splitter.hasEscapes = !/NO_BACKSLASH_ESCAPES/i.test(text);
       // MySQL 8 has removed this mode
       return text.replace(/NO_AUTO_CREATE_USER,|,?NO_AUTO_CREATE_USER/i, '');
@@ -151,6 +170,28 @@ export class MysqlScript {
     } else if (tokens[table + 1].word === '(' && tokens[0].space === '') {
       // in a comment, it is the placeholder of a view
       this.tables.create(tokens, table + 1);
+      if (tokens.some(({ word }) => word === 'JSON')) {
+        this.withJson.add(tokens[table].name);
+      }
+    }
+  }
+
+  /** Most rows are passed on without their tokens, which are slow to find. */
+  private checkRows(table: string, text: string): void {
+    const tokens = (): Token[] => tokensOf(text, this.splitter.hasEscapes);
+    if (this.isInPlace && OVERWRITING.test(text)) {
+      this.checkDestruction(tokens());
+    }
+    const isRounded = (token: Token): boolean => token.word === '\'' && hasRoundedNumber(token.text);
+    if (this.withJson.has(table) && LONG_NUMBER.test(text) && tokens().some(isRounded)) {
+      this.found('changed-values', `as it rounds a number inside of JSON in ${table} to a DOUBLE`);
+    }
+  }
+
+  private checkDestruction(tokens: Token[]): void {
+    const word = destructiveWordOf(tokens);
+    if (word !== undefined) {
+      this.found('destructive-script', word);
     }
   }
 

@@ -15,6 +15,16 @@ const DELIMITER = /delimiter[ \t]+([^\0- ]+)[^\n]*/iy;
 const OPENING = '[\'"`#]|--[\\0- ]|/\\*(?![!+])';
 const ENDINGS: { [opening: string]: string } = { '#': '\n', '--': '\n', '/*': '*/' };
 
+const MAX_MEBIBYTES = 256;
+
+/** Returns the beginning of a line or a statement, unless it is too long to be held. */
+export function limited(text: string): string {
+  if (text.length > MAX_MEBIBYTES * 1024 ** 2) {
+    throw new InputError(`the input has a line or a statement of more than ${MAX_MEBIBYTES} MiB: split it`);
+  }
+  return text;
+}
+
 /** Splits SQL where the client of MySQL does, without holding more than one statement. */
 export class MysqlSplitter {
   public delimiter = ';';
@@ -37,7 +47,7 @@ export class MysqlSplitter {
       }
       const end = this.endOfStatement(text, start);
       const statement = (this.earlier ?? '') + text.slice(start, end);
-      this.earlier = end === undefined ? statement : undefined;
+      this.earlier = end === undefined ? limited(statement) : undefined;
       start = end === undefined ? text.length : end + this.delimiter.length;
       if (end !== undefined) {
         yield { kind: 'statement', text: statement };

@@ -46,8 +46,10 @@ export const POSTGRESQL_LOADER: Loader = {
     [/inside a transaction block|unsafe use of new value|pending trigger events/,
       'A load is one transaction: split the file before that statement, or run it in shell after SET ROLE'],
   ],
-  load({ chunks }, { database: { name, owner }, password, replace, hasTables, query, run }) {
-    const settings = JSON.stringify({ files: programs(), database: name, owner, password, replace, hasTables });
+  load({ chunks }, { database: { name, owner }, password, replace, hasTables, guard: { stopsAt }, query, run }) {
+    const settings = JSON.stringify({
+      files: programs(), database: name, owner, password, replace, hasTables, stopsAt,
+    });
     return run({
       command: ['python3', '-IBc', BOOTSTRAP],
       input: framed(`${settings}\n`, chunks),

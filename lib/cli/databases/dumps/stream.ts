@@ -38,15 +38,17 @@ export async function stream(
   child.stdin!.on('error', () => {}).write('\n');
   const ended = relayed(child, warn);
   const problem = await pipeline(through(untilMark(child.stdout!, Buffer.from(mark))), output, { end: false })
-    .then(() => undefined, (error: NodeJS.ErrnoException) => {
+    .then(() => undefined, (error: NodeJS.ErrnoException): NodeJS.ErrnoException => {
       child.kill();
-      return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
+      return error;
     });
   // more than a minute after its last write, kubectl fails to pass on the end of the input, and hangs
   child.stdin!.end('\n');
   await ended;
   if (problem !== undefined) {
-    throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);
+    const cause = problem.code === 'EPIPE' ? 'its reader has ended' : problem.message;
+    throw problem instanceof InputError ? problem
+      : new InputError(`the dump is incomplete, because ${cause}: don't use it`);
   }
 }
 

@@ -34,3 +34,14 @@ export function printedAsLiteral(text: string, column?: Column): string {
   return isBinary(column) ? `if(${text} is null, 'NULL', concat('x''', hex(${text}), ''''))`
     : String.raw`replace(replace(quote(${text}), '\n', '\\n'), '\r', '\\r')`;
 }
+
+/** Returns the condition that a FLOAT has more digits than the server prints. */
+export function isRoundedFloat(value: string): string {
+  return `cast(concat(${value}) as float) <> ${value}`;
+}
+
+/** Returns the condition that the text of a JSON value is read as another number. 1.10 as 1.1 is the same one. */
+export function isRoundedInJson(value: string): string {
+  const read = `cast(cast(${value} as char) as json)`;
+  return `(${read} <> ${value} and cast(${read} as binary) <> cast(${value} as binary))`;
+}

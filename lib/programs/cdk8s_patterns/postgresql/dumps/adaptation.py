@@ -6,6 +6,7 @@ from typing import Collection, Iterator, Optional
 from . import statements
 from .extensions import NAME, Extensions
 from .formats import InvalidDump
+from .harms import Harm, destructive_word_of
 from .script import CUT_SHORT, Script
 
 HEADER, TRAILER = b'-- PostgreSQL database dump', b'-- PostgreSQL database dump complete'
@@ -24,10 +25,13 @@ class Adaptation:
     """`protected`: the tables and sequences of extensions that the owner can't write to, such as `cron.job`.
 
     `in_place`: the name of the database, if the input runs among its tables.
+
+    `stops_at`: the names of the harms at which it raises Harm, before it yields their statement.
     """
 
     def __init__(self, protected: Collection[bytes] = (), extensions: Optional[Extensions] = None,
-                 in_place: Optional[bytes] = None) -> None:
+                 in_place: Optional[bytes] = None, stops_at: Collection[str] = ()) -> None:
+        self.stops_at = stops_at
         self.protected, self.extensions, self.in_place = protected, extensions or Extensions(), in_place
         self.left_out: collections.Counter[str] = collections.Counter()
         # whether the last line was that of pg_dump
@@ -54,8 +58,14 @@ class Adaptation:
             raise InvalidDump('the input has no statement: check the command that wrote it')
         if self.is_in_transaction:
             raise InvalidDump('the input has a BEGIN without a COMMIT, so it may be cut short: add that')
+        if not self.is_complete:
+            self.found('unproven-input')
         if self.has_triggers_off:
             yield statements.TRIGGERS_ON + b'\n'
+
+    def found(self, harm: str, detail: str = '') -> None:
+        if harm in self.stops_at:
+            raise Harm(harm, detail)
 
     def command(self, text: bytes) -> Iterator[bytes]:
         encoding, connect = ENCODING.match(text), CONNECT.match(text)
@@ -73,13 +83,20 @@ class Adaptation:
         copy = COPY.match(text)
         if copy and copy[1] and self.is_protected(copy[1]):
             if sum(map(len, script.rows())) > len(b'\\.\r\n'):
+                self.found('left-out-rows', text_of(copy[1]))
                 self.left_out['the rows of ' + text_of(copy[1])] = 1
             return
         adapted = text if copy or text[:7].upper() == b'INSERT ' else self.adapted(text)
         if adapted:
+            self.check(text)
             yield adapted + b'\n'
         if copy:
             yield from script.rows()
+
+    def check(self, text: bytes) -> None:
+        word = destructive_word_of(text) if 'destructive-script' in self.stops_at else None
+        if word:
+            self.found('destructive-script', word)
 
     def adapted(self, text: bytes) -> Optional[bytes]:
         self.is_cleaning = self.is_cleaning and not statements.FIRST_OBJECT.match(text)
@@ -88,6 +105,8 @@ class Adaptation:
             return None
         if statements.GRANT.match(text):
             return self.grant(text)
+        if statements.SCHEMA_COMMENT.match(text):
+            return statements.IF_OWNER % (b"'%s'" % text.hex().encode())
         if switch:
             return self.triggers(off=bool(switch[1]))
         if statements.RESET_ALL.match(text):

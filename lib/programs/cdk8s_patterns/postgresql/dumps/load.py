@@ -71,7 +71,8 @@ def main(settings: dict, stream: Any) -> int:
     except subprocess.CalledProcessError:
         return UNCHANGED
     is_in_place = settings['hasTables'] and not settings['replace']
-    adaptation = Adaptation(protected, Extensions(members), settings['database'].encode() if is_in_place else None)
+    in_place = settings['database'].encode() if is_in_place else None
+    adaptation = Adaptation(protected, Extensions(members), in_place, settings['stopsAt'])
     psql: Any = subprocess.Popen([*PSQL, '--output=/dev/null'], env=environment, stdin=subprocess.PIPE,
                                  bufsize=BUFFER_BYTES)
     try:

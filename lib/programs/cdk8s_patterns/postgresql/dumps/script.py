@@ -1,11 +1,13 @@
-"""Splits the SQL of a dump where psql does, without holding more than one statement or one row."""
+"""Splits the SQL of a dump where psql does, without holding more than one statement in memory."""
 import io
 import re
 from typing import Iterator
 
-from .formats import InvalidDump
+from .formats import BUFFER_BYTES, InvalidDump
 
 CUT_SHORT = 'the input is cut short'
+# The program shares its memory with the server.
+MAX_STATEMENT_BYTES = 256 * 1024 ** 2
 NO_WORD_BEFORE = rb'(?<![\w$\x80-\xff])'
 TOKEN = re.compile(rb'''['"();\\]|--|/\*|''' + NO_WORD_BEFORE
                    + rb'''(?:e'|\$(?:[a-z_\x80-\xff][\w\x80-\xff]*)?\$|(?:begin|case|end)(?![\w$\x80-\xff]))''', re.I)
@@ -26,13 +28,15 @@ class Script:
         # the lines of the statement before the current line
         self.earlier: list[bytes] = []
         self.line, self.position = b'', 0
+        self.held_bytes = 0
 
     def __iter__(self) -> Iterator[bytes]:
         while True:
             self.line = self.line[self.position:].lstrip()
             self.position = 0
             if not self.line:
-                self.line = self.stream.readline()
+                self.held_bytes = 0
+                self.line = self.read_line()
                 if not self.line:
                     return
             elif self.line.startswith((b'--', b'\\')):
@@ -53,16 +57,27 @@ class Script:
             if end >= 0 and not block.startswith(b'\\'):
                 yield self.stream.read(end + 1)
                 continue
-            line = self.stream.readline()
-            line = b'\\.\n' if line == b'\\.' else line
-            if not line.endswith(b'\n'):
-                raise InvalidDump(CUT_SHORT)
-            yield line
-            if line in (b'\\.\n', b'\\.\r\n'):
+            line = self.stream.readline(BUFFER_BYTES)
+            if line in (b'\\.', b'\\.\n', b'\\.\r\n'):
+                yield b'\\.\n' if line == b'\\.' else line
                 return
+            while not line.endswith(b'\n'):
+                if not line:
+                    raise InvalidDump(CUT_SHORT)
+                yield line
+                line = self.stream.readline(BUFFER_BYTES)
+            yield line
+
+    def read_line(self) -> bytes:
+        line = self.stream.readline(MAX_STATEMENT_BYTES - self.held_bytes + 1)
+        self.held_bytes += len(line)
+        if self.held_bytes > MAX_STATEMENT_BYTES:
+            raise InvalidDump('the input has a line or a statement of more than %d MiB: split it, or use COPY'
+                              % (MAX_STATEMENT_BYTES // 1024 ** 2))
+        return line
 
     def statement(self) -> bytes:
-        self.earlier = []
+        self.earlier, self.held_bytes = [], len(self.line)
         parentheses = blocks = 0
         while True:
             token = self.next(TOKEN, at_end=b'\n;' if parentheses == blocks == 0 else b'').lower()
@@ -112,7 +127,7 @@ class Script:
     def advance(self, at_end: bytes = b'') -> None:
         """`at_end`: the line that may follow the input. psql runs a last statement that has no semicolon."""
         self.earlier.append(self.line)
-        self.line, self.position = self.stream.readline(), 0
+        self.line, self.position = self.read_line(), 0
         if not self.line and not (at_end and self.may_end_open):
             raise InvalidDump(CUT_SHORT + ', or a quote or a parenthesis in it is not closed' * self.may_end_open)
         self.line = self.line or at_end

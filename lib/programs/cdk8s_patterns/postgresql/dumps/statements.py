@@ -37,6 +37,10 @@ GRANT = pattern_of(rb'GRANT |REVOKE |ALTER DEFAULT PRIVILEGES ')
 PRIVATE_ROUTINE = pattern_of(rb'REVOKE ALL ON (FUNCTION|PROCEDURE) .* FROM PUBLIC;')
 IF_OWNED = (b'DO $load$ BEGIN %s EXCEPTION WHEN undefined_function OR invalid_schema_name OR insufficient_privilege '
             b'THEN NULL; END $load$;')
+# The superuser owns the schemas of declared extensions. The statement is given in hex, as its text can have any quote.
+SCHEMA_COMMENT = pattern_of(rb'COMMENT ON SCHEMA ')
+IF_OWNER = (b"DO $load$ BEGIN EXECUTE pg_catalog.convert_from(pg_catalog.decode(%s, 'hex'), "
+            b'pg_catalog.pg_client_encoding()); EXCEPTION WHEN insufficient_privilege THEN NULL; END $load$;')
 # The grants of a script are meant for this server, unless they name the roles of another one.
 IF_POSSIBLE = (b'DO $load$ BEGIN %s EXCEPTION WHEN undefined_object OR insufficient_privilege OR invalid_catalog_name '
                b"THEN RAISE WARNING 'left out a grant: %%', sqlerrm; END $load$;")

@@ -39,7 +39,8 @@ test('shell runs the client in the primary, with the arguments, and returns its 
 
   const { code, calls } = await withCluster([...DATABASE, ...pods], 'shell orders -- --help');
 
-  expect(calls).toMatch(/^exec orders-1 --namespace=shop --container=postgresql .* env PGDATABASE=sales psql --help$/m);
+  expect(calls).toMatch(/^exec orders-1 --namespace=shop --container=postgresql .* env PGDATABASE=sales psql \S+ --help$/m);
+  expect(calls).toContain('psql --set=ON_ERROR_STOP=1');
   expect(code).toBe(7);
 });
 

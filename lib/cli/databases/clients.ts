@@ -18,8 +18,14 @@ export function asRoot(program: string): string[] {
   return ['sh', '-c', AS_ROOT, program, '--default-character-set=utf8mb4'];
 }
 
+/** Returns the client of `shell`, whose script ends at the first error. `mysql` does that by itself. */
+export function shellClientOf(engine: string, client: string[]): string[] {
+  return engine === 'postgresql' ? [...client, '--set=ON_ERROR_STOP=1']
+    : engine === 'mysql' ? withClientCommands(client) : client;
+}
+
 /** Returns the command of `mysql` in which `\G` works without a terminal. Newer versions need an option for that. */
-export function withClientCommands(client: string[]): string[] {
+function withClientCommands(client: string[]): string[] {
   const [shell, flag, script, ...args] = client;
   return [shell, flag, `mysql --help | grep -q -e ' --commands' && set -- --commands "$@"; ${script}`, ...args];
 }

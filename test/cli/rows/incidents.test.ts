@@ -108,18 +108,19 @@ describeWithServers('the script of --rows', (pair) => {
     expect((await pair.restore(['tree'])).lines).toContain('tree | 1501 | 0 | 0');
   });
 
-  test('notes before it runs that keys may have been issued again, and which triggers fire', async () => {
+  test('notes before its rows that keys may have been issued again, and which triggers fire', async () => {
     pair.setUp(`${ITEMS} create table notes (${ID}, item int, foreign key (item) references items (id));
       ${trigger('stamps', 'before', 'notes', 'new.item = new.item')} insert into notes (item) values (1), (2);`,
     `delete from notes; delete from items; insert into items values (1, 'a stranger');`);
-    const [script, notes] = [Buffer.from(await pair.script(['items', 'notes'])), [] as string[]];
+    const [script, notes, decide] = [Buffer.from(await pair.script(['items', 'notes'])), [] as string[], jest.fn()];
     const bytes = Readable.from([...script].map((byte) => Buffer.from([byte])));
 
-    expect(await buffer(Readable.from(withNotes(bytes, (line) => notes.push(line))))).toEqual(script);
-    expect(notes).toEqual([
-      'items: 1 missing, 1 with other values', expect.stringMatching(/new rows of items .* rows of notes will refer/),
-      'notes: 2 missing, 0 with other values', expect.stringMatching(/row of notes fires stamps.*--no-triggers/),
-    ]);
+    expect(await buffer(Readable.from(withNotes(bytes, (line) => notes.push(line), decide)))).toEqual(script);
+    expect(notes).toEqual(['items: 1 missing, 1 with other values', 'notes: 2 missing, 0 with other values']);
+    expect(decide.mock.calls).toEqual([[[
+      { id: 'reused-key', message: expect.stringContaining('rows of notes refer to rows of items') },
+      { id: 'triggers-fire', message: expect.stringMatching(/row of notes fires stamps.*--no-triggers/) },
+    ]]]);
   });
 
   test('names the table that a row needs', async () => {
@@ -223,7 +224,7 @@ describeWithServers('the script of --rows', (pair) => {
           insert into special values (9);`,
       `delete from slots; delete from parts; insert into slots values (3, null, '[2,4)');`);
 
-      expect((await pair.restore(['slots', 'parts'])).lines)
+      expect((await pair.restore(['slots', 'parts'], { allowed: ['left-out-rows'] })).lines)
         .toEqual(expect.arrayContaining(['parts | 3 | 0 | 0', 'slots | 1 | 1 | 0', 'special | 1 | 0 | 0']));
     });
   }

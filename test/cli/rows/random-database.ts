@@ -35,11 +35,13 @@ type Table = Given['tables'][number];
 export class RandomDatabase {
   public readonly names: string[];
   public readonly lost = new Set<string>();
+  /** The rows that the script has. */
+  public readonly wanted = new Set<string>();
   public readonly skipped = new Set<string>();
   private readonly isMysql: boolean;
   private readonly tables: Table[];
 
-  constructor(private readonly engine: Engine, { tables }: Given) {
+  constructor(private readonly engine: Engine, { tables, hasPrimary }: Given) {
     this.isMysql = engine === 'mysql';
     this.tables = tables;
     this.names = tables.map((_, t) => `Table ${t}`).filter((_, t) => t === 0 || tables[t].isNamed);
@@ -53,8 +55,12 @@ export class RandomDatabase {
     };
     rows.filter(({ fate }) => ['deleted', 'replaced'].includes(fate)).forEach(({ id }) => this.lost.add(id));
     spread(this.lost, () => true);
+    // without a primary, each row of the past is taken for a lost one
+    const seemsLost = (id: string): boolean => !hasPrimary || this.lost.has(id);
+    rows.filter(({ id, t }) => this.isNamed(t) && seemsLost(id)).forEach(({ id }) => this.wanted.add(id));
+    spread(this.wanted, seemsLost);
     rows.filter(({ id, t, fate }) =>
-      this.lost.has(id) && (!this.isNamed(t) || (fate === 'replaced' && tables[t].email !== 'none')))
+      this.lost.has(id) && (!this.wanted.has(id) || (fate === 'replaced' && tables[t].email !== 'none')))
       .forEach(({ id }) => this.skipped.add(id));
     spread(this.skipped, (id) => this.lost.has(id));
   }

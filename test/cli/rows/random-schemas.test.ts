@@ -23,7 +23,7 @@ describeWithServers('the script of --rows, for a random schema and random deleti
       const returning = model.rows().filter(({ id }) => model.lost.has(id) && !model.skipped.has(id));
       const firing = (...kinds: string[]) =>
         given.withoutTriggers ? 0 : returning.filter(({ t }) => kinds.includes(given.tables[t].trigger)).length;
-      const script = await pair.script(model.names, given);
+      const script = await pair.script(model.names, { ...given, allowed: ['reused-key', 'left-out-rows'] });
 
       const { code, output, lines } = pair.apply(script);
 
@@ -40,10 +40,10 @@ describeWithServers('the script of --rows, for a random schema and random deleti
       expect({ code, output }).toMatchObject({ code: 0 });
       expect([rowsOf(pair.live), effects()]).toEqual([expected, [firing('counter'), firing('audit')]]);
       for (const [t, table] of given.tables.entries()) {
-        const rows = model.rows().filter((row) => row.t === t && model.isNamed(t));
+        const rows = model.rows().filter((row) => row.t === t);
         const counts = {
           inserted: returning.filter((row) => row.t === t).length,
-          skipped: rows.filter(({ id }) => model.skipped.has(id)).length,
+          skipped: rows.filter(({ id }) => model.skipped.has(id) && model.wanted.has(id)).length,
           changed: rows.filter(({ id, fate }) => fate === 'changed' && !model.lost.has(id)).length,
         };
         if (model.isNamed(t)) {

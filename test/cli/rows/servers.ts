@@ -4,6 +4,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import type { Dialect, SqlClient } from '../../../lib/cli/databases/past/rows/dialect';
 import { MYSQL } from '../../../lib/cli/databases/past/rows/mysql';
+import type { RowsHarm } from '../../../lib/cli/databases/past/rows/notes';
 import { POSTGRESQL } from '../../../lib/cli/databases/past/rows/postgresql';
 import { statementsForCopy } from '../../../lib/cli/databases/past/rows/script';
 
@@ -14,11 +15,11 @@ const DATABASE = 'shop';
 
 /** A real server on a socket in a temporary folder. */
 export class Server implements SqlClient {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'rows-'));
+  public readonly folder = mkdtempSync(join(tmpdir(), 'rows-'));
   private readonly dialect: Dialect;
   private process?: ChildProcess;
 
-  constructor(private readonly engine: Engine) {
+  constructor(public readonly engine: Engine) {
     this.dialect = DIALECTS[engine];
   }
 
@@ -40,7 +41,7 @@ export class Server implements SqlClient {
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
     if (engine === 'postgresql') {
-      this.run(`create role ${DATABASE}; create database ${DATABASE} owner ${DATABASE};`, [], '');
+      this.run(`create role ${DATABASE} login; create database ${DATABASE} owner ${DATABASE};`, [], '');
     }
   }
 
@@ -96,10 +97,12 @@ export class Server implements SqlClient {
     }
   }
 
-  private program(name: string): string {
+  public program(name: string): string {
     return join(PROGRAMS[this.engine]!, name);
   }
 }
+
+type ScriptOptions = { withoutTriggers?: boolean; hasPrimary?: boolean; allowed?: RowsHarm[] };
 
 /** A database and its copy. */
 export class Pair {
@@ -117,8 +120,9 @@ export class Pair {
     this.live.sql(mistake);
   }
 
-  public async script(tables: string[], { withoutTriggers = false, hasPrimary = true } = {}): Promise<string> {
-    const request = { database: DATABASE, owner: DATABASE, tables, withoutTriggers };
+  public async script(tables: string[], options: ScriptOptions = {}): Promise<string> {
+    const { withoutTriggers = false, hasPrimary = true, allowed = [] } = options;
+    const request = { database: DATABASE, owner: DATABASE, tables, withoutTriggers, allowed };
     let statements = '';
     for await (const part of await statementsForCopy(DIALECTS[this.engine], request, this.past,
       hasPrimary ? this.live : undefined)) {

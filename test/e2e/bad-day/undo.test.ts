@@ -42,6 +42,7 @@ let before: string;
 /** The guide's blocks, with the time before the mistakes. */
 const guide = (heading: string): string[] =>
   documentedCommands('guide/restore.md', heading).map((block) => block.replace('10m ago', time));
+const withTriggers = (block: string): string => block.replace('--output', '--allow triggers-fire --output');
 
 /** Runs a block in a project that synthesises the database with these props, and an app. */
 function inProject(props: Partial<ReplicatedDatabaseProps>, block: string): Promise<string> {
@@ -80,7 +81,8 @@ describe('a mistake in the data', () => {
   });
 
   scenarioWithStore('is undone by the guide\'s commands, after which the app inserts', async () => {
-    const [, rows, ...updates] = guide('Undo a mistake');
+    const [, block, ...updates] = guide('Undo a mistake');
+    const rows = IS_MYSQL ? block : withTriggers(block);
 
     const [seconds, output] = await timed(() => typed(rows, updates[Number(IS_MYSQL)]));
 
@@ -97,7 +99,7 @@ describe('a mistake in the data', () => {
     await asApp(`delete from orders where id = 3; ${IS_MYSQL ? '' : STAMP}
       create trigger stamp before insert on orders for each row ${body};`);
 
-    expect(await typed(`${rows.trim()} || echo failed`))
+    expect(await typed(`${withTriggers(rows).trim()} || echo failed`))
       .toMatch(/nothing has changed: .*column note.*--no-triggers[^]*failed/);
     await typed(rows.replace('--output', '--no-triggers --output'));
 

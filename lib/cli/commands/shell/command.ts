@@ -1,8 +1,10 @@
 import { createReadStream, openSync, statSync } from 'fs';
 import { isatty } from 'tty';
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { Server, execIn, loadCopy, runFed, serverCalled, withClientCommands, writeRows } from '../../databases';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import {
+  ROWS_HARMS, Server, execIn, loadCopy, runFed, serverCalled, shellClientOf, writeRows,
+} from '../../databases';
+import { Command, ExitCode, InputError, Invocation, allowOption } from '../../terminal';
 
 /** `cdk8s-patterns shell`. */
 export const command: Command = {
@@ -16,6 +18,7 @@ export const command: Command = {
     'rows': { value: 'TABLE', multiple: true, description: 'With --at, writes a script that inserts the missing rows' },
     'no-triggers': { description: 'With --rows, the script fires no triggers' },
     'output': { value: 'FILE', description: 'With --rows, the file of the script, instead of standard output' },
+    'allow': allowOption(ROWS_HARMS),
     'file': { value: 'FILE', description: 'The input of the client, such as a script of --rows' },
     'database': { value: 'NAME', description: 'The database, instead of the first declared one' },
     ...NAMESPACE_OPTIONS,
@@ -33,7 +36,7 @@ export const command: Command = {
     }
     const live = await serverCalled(name, session, server.database?.name).catch(() => undefined);
     const [tables, withoutTriggers] = [options.rows, options['no-triggers'] === true];
-    await writeRows(server, live, { tables, withoutTriggers, output: options.output ?? process.stdout }, warn);
+    await writeRows(server, live, { tables, withoutTriggers, output: options.output ?? process.stdout }, invocation);
     return ExitCode.OK;
   },
 };
@@ -55,7 +58,7 @@ async function openClient(
   server: Server, args: string[], file: string | undefined, warn: Invocation['warn'],
 ): Promise<ExitCode> {
   const { engine, database, session } = server;
-  const client = [...engine === 'mysql' ? withClientCommands(server.client) : server.client, ...args];
+  const client = [...shellClientOf(engine, server.client), ...args];
   if (engine === 'postgresql' && database?.owner) {
     warn(`you are the superuser, whose new tables the app can't use: before you create any, run SET ROLE "${database.owner}";`);
   }

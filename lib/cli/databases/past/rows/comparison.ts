@@ -1,13 +1,15 @@
 // The copy compares itself with the keys and digests of the live rows. So the live database is only read once, and the
 // script has only the missing rows.
 import type { Destination, Dialect, Printed, SqlClient } from './dialect';
-import { note, noteOnParents, noteOnTriggers } from './notes';
+import { END_OF_NOTES, harmNote } from './notes';
 import { ColumnPair, Plan, Target, storedColumns } from './plan';
+import { linksOf } from './relatives';
+import { Selection } from './selection';
 import { BOOKKEEPING, RESULTS, stepsOf } from './steps';
 
 /**
  * Yields the statements with which the copy prints the script. Without a live server, the script gets all rows of the
- * past. That is slower, and as safe: it checks each row again when it runs.
+ * past, and checks each one again when it runs.
  */
 export async function* comparison(sql: Dialect, plan: Plan, copy: SqlClient, live?: SqlClient): AsyncIterable<string> {
   const print = (text: string): string => text === '' ? '' : `select ${sql.literal(text)};\n`;
@@ -15,16 +17,30 @@ export async function* comparison(sql: Dialect, plan: Plan, copy: SqlClient, liv
   yield `${sql.settings}\n${sql.allowTemporaryTables}\n`;
   yield print(`-- Inserts missing rows, or changes nothing. Run it with cdk8s-patterns shell.\n${sql.header}`);
   yield print(BOOKKEEPING);
-  for (const target of plan.targets) {
-    const table = new TableComparison(sql, target);
-    yield* table.readLiveRows(live);
+  const tables = [...plan.targets, ...plan.parents].map((target) => new TableComparison(sql, target, live));
+  for (const table of tables) {
+    yield* table.compare();
+  }
+  const selection = new Selection(sql, plan);
+  yield selection.select();
+  yield plan.targets.map((target, i) => selection.printCounts(target, tables[i].isCompared)).join('');
+  yield selection.printHarms() + print(noteOnUnknownRows(plan, tables)) + print(END_OF_NOTES);
+  for (const [i, target] of plan.targets.entries()) {
     const into = { table: target.texts, columns: target.columns.map(({ slot }) => slot) };
     const [before, after] = sql.loading(into);
-    yield table.printCounts(plan, live) + print(sql.createTexts(target));
-    yield print(before) + table.printMissingRows(into) + print(after);
-    yield `${sql.dropTemporary} cdk8s_keyed, cdk8s_unkeyed;\n`;
+    yield print(sql.createTexts(target));
+    yield print(before) + tables[i].print(selection.rowsOf(target), into) + print(after);
   }
   yield print(program);
+}
+
+/** Without the live rows, each row of the past counts as lost. That is harmless only if no rows refer to others. */
+function noteOnUnknownRows({ targets }: Plan, tables: TableComparison[]): string {
+  const unknown = tables.find(({ isCompared }) => !isCompared)?.target.name;
+  const hasLinks = targets.some(({ past }) => linksOf(past).length > 0);
+  return unknown === undefined || !hasLinks ? '' : harmNote('unknown-rows',
+    `${unknown} can't be compared, as there is no primary or its key has another type now. So rows that were rightly `
+      + 'deleted from other tables may return, and a reused key may go unnoticed: wait for the primary');
 }
 
 /** The statements for one table. A row with NULL in its key is known only by its digest. */
@@ -32,14 +48,38 @@ class TableComparison {
   private readonly joined: string;
   private readonly digest: string;
 
-  constructor(private readonly sql: Dialect, private readonly target: Target) {
+  constructor(private readonly sql: Dialect, public readonly target: Target, private readonly live?: SqlClient) {
     const isSame = target.key.map((part) => `l.${this.name(part)} ${part.operator} t.${this.name(part)}`);
     this.joined = `${target.past.source} t left join cdk8s_keyed l on ${isSame.join(' and ')}`;
     this.digest = this.digestOf('past');
   }
 
-  public async* readLiveRows(live?: SqlClient): AsyncIterable<string> {
-    const { sql, target, target: { key } } = this;
+  /** Whether the copy gets to know the live rows. */
+  public get isCompared(): boolean {
+    return this.live !== undefined && this.keepsKeyTypes();
+  }
+
+  /** Yields the statements that fill the table `differing`. */
+  public async* compare(): AsyncIterable<string> {
+    const { sql, target: { differing, columns, firstRow } } = this;
+    yield* this.readLiveRows();
+    yield `create temporary table ${differing} ${sql.keyedByNumber}
+      select row_number() over () + ${firstRow - 1} as cdk8s_no,
+        case when l.cdk8s_digest is null then 1 else 0 end as cdk8s_lost,
+        ${columns.map((column) => `t.${this.name(column)}`).join(', ')}
+      from ${this.joined} where l.cdk8s_digest <> ${this.digest} or ${this.isMissing()};\n`;
+    yield sql.analyze(differing).map(({ run }) => `${run};\n`).join('');
+    yield `${sql.dropTemporary} cdk8s_keyed, cdk8s_unkeyed;\n`;
+  }
+
+  /** Prints the rows `t` of a FROM clause. */
+  public print(from: string, into: Destination): string {
+    const values = this.target.columns.map((column) => this.valueOf(column, 'past'));
+    return `${this.sql.printing(values, `${from} order by t.cdk8s_no`, into)};\n`;
+  }
+
+  private async* readLiveRows(): AsyncIterable<string> {
+    const { sql, live, target, target: { key } } = this;
     yield `${sql.createDigests('cdk8s_keyed', target, key)};\n${sql.createDigests('cdk8s_unkeyed', target, [])};\n`;
     if (live !== undefined && this.keepsKeyTypes()) {
       yield* this.transfer(live, 'cdk8s_keyed', key, this.hasKey());
@@ -48,27 +88,6 @@ class TableComparison {
       yield* this.transfer(live, 'cdk8s_unkeyed', [], `not (${this.hasKey()})`);
     }
     yield [...sql.analyze('cdk8s_keyed'), ...sql.analyze('cdk8s_unkeyed')].map(({ run }) => `${run};\n`).join('');
-  }
-
-  /** The notes are left out if the live rows are unknown. */
-  public printCounts(plan: Plan, live?: SqlClient): string {
-    const { sql, target, target: { name, firstRow } } = this;
-    const line = (text: string): string => sql.literal(`\n${text}`);
-    const lineIf = (count: string, text?: string): string[] =>
-      text === undefined ? [] : [`case when ${count} > 0 then ${line(text)} else '' end`];
-    const notes = live === undefined || !this.keepsKeyTypes() ? [] : [
-      line(note(`${name}: `)), 'missing', `' missing, '`, 'changed', `' with other values'`,
-      ...lineIf('changed', noteOnParents(plan, target)), ...lineIf('missing', noteOnTriggers(plan, target)),
-    ];
-    const start = sql.literal(`insert into cdk8s_counts values (${firstRow}, ${sql.literal(name)}, `);
-    return `select concat(${[start, 'changed', `', 0, null, null);'`, ...notes].join(', ')})
-      from (select count(case when l.cdk8s_digest <> ${this.digest} then 1 end) as changed,
-        count(case when ${this.isMissing()} then 1 end) as missing from ${this.joined}) counts;\n`;
-  }
-
-  public printMissingRows(into: Destination): string {
-    const values = this.target.columns.map((column) => this.valueOf(column, 'past'));
-    return `${this.sql.printing(values, `${this.joined} where ${this.isMissing()}`, into)};\n`;
   }
 
   /** The copy may not be able to store a key of another type. */

@@ -58,6 +58,8 @@ export interface Dialect {
   digestOf(row: string, columns: Column[]): string;
   /** Returns the condition that a value of today isn't the value that the past printed. */
   differs(value: string, text: string, column: ColumnPair): string;
+  /** Returns the condition that the text of a value is read back as another value, if its type has such values. */
+  isRounded(value: string, column: Column): string | undefined;
   /** Returns the statement that inserts those rows of a query whose keys are new. `column` is any of the table. */
   insertNew(table: string, column: string, query: string): string;
   /** Returns the steps after which the planner knows a temporary table. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { CANARY, Dialect, Step } from './dialect';
 import { MYSQL_CATALOG } from './mysql-catalog';
-import { DELIMITER, identifier, isBinary, literal, printedAsLiteral, textOf } from './mysql-syntax';
+import { DELIMITER, identifier, isBinary, isRoundedInJson, literal, printedAsLiteral, textOf } from './mysql-syntax';
 import { WITHOUT_TRIGGERS, triggerSwitch } from './mysql-triggers';
 import { ColumnPair, Plan, Target, storedColumns } from './plan';
 
@@ -101,6 +101,7 @@ export const MYSQL: Dialect = {
     return `left(sha2(concat(${parts.join(', ')}), 256), 16)`;
   },
   differs,
+  isRounded: (value, { type }) => type === 'json' ? isRoundedInJson(value) : undefined,
   insertNew: (table, column, query) =>
     `insert into ${table} ${query} on duplicate key update ${table}.${column} = ${table}.${column}`,
   analyze: () => [],

@@ -30,6 +30,7 @@ const FOREIGN_KEY_PARTS = `(select jsonb_agg(jsonb_build_object('column', ${COLU
 
 /**
  * Returns the statements that print the tables. `owner` is a literal. Without a search path, all names are qualified.
+ * `conenforced` is read through JSON, because it is new in PostgreSQL 18.
  */
 export function postgresqlCatalog(owner: string): string {
   return `set search_path = pg_catalog; set jit = off;
@@ -51,7 +52,8 @@ export function postgresqlCatalog(owner: string): string {
         'predicate', pg_get_expr(indpred, indrelid), 'nullsAreEqual', indnullsnotdistinct, 'parts', ${INDEX_PARTS}))
       from tables t join pg_index on indrelid = t.oid where indisvalid and (indisunique or indisexclusion)
     union all select jsonb_build_array(quoted, 'foreignKeys', f.oid::bigint, jsonb_build_object(
-        'parent', ${QUOTED('confrelid')}, 'parts', ${FOREIGN_KEY_PARTS}))
+        'parent', ${QUOTED('confrelid')}, 'parts', ${FOREIGN_KEY_PARTS}, 'isInherited', conparentid <> 0,
+        'isUnenforced', to_jsonb(f) ->> 'conenforced' = 'false'))
       from tables t join pg_constraint f on conrelid = t.oid
       where contype = 'f' and not exists (select from pg_constraint where (oid, conrelid) = (f.conparentid, f.conrelid))
     union select jsonb_build_array(quoted, 'triggers', 0, tgname)

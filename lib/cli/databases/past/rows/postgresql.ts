@@ -87,6 +87,7 @@ export const POSTGRESQL: Dialect = {
   digestOf: (row, columns) =>
     `hashtextextended(row(${columns.map(({ name }) => `${row}.${identifier(name)}::text`).join(', ')})::text, 0)`,
   differs: (value, text) => `${value}::text collate "C" is distinct from ${text}`,
+  isRounded: () => undefined,
   insertNew: (table, _, query) => `insert into ${table} ${query} on conflict do nothing`,
   analyze: (table) => run(`analyze ${table}`),
 

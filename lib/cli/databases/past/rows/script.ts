@@ -1,6 +1,7 @@
 import { comparison } from './comparison';
 import type { Dialect, SqlClient } from './dialect';
-import { targetsOf } from './plan';
+import type { RowsHarm } from './notes';
+import { tablesOf } from './plan';
 import { tablesIn } from './table';
 
 /** What a user asks of --rows. */
@@ -9,6 +10,7 @@ export interface RowsRequest {
   readonly owner: string;
   readonly tables: string[];
   readonly withoutTriggers: boolean;
+  readonly allowed: RowsHarm[];
 }
 
 /**
@@ -20,5 +22,5 @@ export async function statementsForCopy(
 ): Promise<AsyncIterable<string>> {
   const [past, tables = past] = await Promise.all((live ? [copy, live] : [copy])
     .map(async (client) => tablesIn(await client.query(sql.catalog(request.owner)))));
-  return comparison(sql, { ...request, tables, targets: targetsOf(names, past, tables) }, copy, live);
+  return comparison(sql, { ...request, tables, ...tablesOf(names, past, tables) }, copy, live);
 }

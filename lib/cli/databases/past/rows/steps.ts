@@ -2,12 +2,12 @@
 // rest, and compares each inserted row with the past. Live tables are only read by index, once for each missing row.
 import type { Dialect, Step } from './dialect';
 import { ColumnPair, Plan, Target, storedColumns } from './plan';
-import { ForeignKey, UniqueIndex, nameOf } from './table';
+import { ForeignKey, UniqueIndex, enforcedKeysOf, nameOf } from './table';
 
 /** The temporary tables that all targets share. `cdk8s_counts` has a row for each, whose number is its `firstRow`. */
 export const BOOKKEEPING = `
-create temporary table cdk8s_counts (cdk8s_no bigint primary key, name text,
-  changed bigint, inserted bigint, rows_before bigint, rows_after bigint);
+create temporary table cdk8s_counts (cdk8s_no bigint primary key, name text, is_named boolean,
+  changed bigint, inserted bigint, rows_before bigint, rows_after bigint, has_skipped boolean);
 create temporary table cdk8s_skipped (cdk8s_no bigint primary key, name text, label text, reason text);
 create temporary table cdk8s_needs (parent bigint, child bigint, primary key (parent, child));
 create temporary table cdk8s_blocked (cdk8s_no bigint primary key);`.trim();
@@ -16,11 +16,19 @@ create temporary table cdk8s_blocked (cdk8s_no bigint primary key);`.trim();
 export const RESULTS = `
 select name as "table", label as "skipped row", reason from cdk8s_skipped order by cdk8s_no;
 select c.name as "table", inserted, (select count(*) from cdk8s_skipped s where s.name = c.name) as skipped,
-  changed as "exist with other values" from cdk8s_counts c order by cdk8s_no;`.trim();
+  changed as "exist with other values" from cdk8s_counts c
+  where is_named or inserted + changed > 0 or has_skipped order by cdk8s_no;`.trim();
 
 const MANUALLY = 'select the rows with --at, and insert them manually';
 /** The way on after an error that a change of the schema can cause. */
 export const SCHEMA_HINT = `If the schema has changed since, undo that until the rows are back, or ${MANUALLY}.`;
+
+/** No row returns without the lost rows that refer to it. */
+const LEFT_OUT_ROWS: Step = {
+  check: `select concat('the row ', label, ' of ', name, ' refers to a returning row, and is skipped: ', reason)
+    from cdk8s_skipped join cdk8s_needs on child = cdk8s_no where parent not in (select cdk8s_no from cdk8s_blocked)`,
+  hint: 'To go on without such rows, write the script again with --allow left-out-rows.',
+};
 
 /** Returns the steps of a script, up to its commit. */
 export function stepsOf(sql: Dialect, plan: Plan): Step[] {
@@ -31,9 +39,12 @@ export function stepsOf(sql: Dialect, plan: Plan): Step[] {
   // MySQL doesn't let a trigger write to its own table
   const counted = plan.withoutTriggers ? [] : plan.targets.filter((target) => plan.targets
     .some((other) => other.live.triggers.length > 0 && (other !== target || sql.triggerCanWriteToItsTable)));
+  const checksKeys = !plan.allowed.includes('reused-key');
   return [
     ...hinted(tables.flatMap((table) => table.convert()), SCHEMA_HINT),
+    ...checksKeys ? tables.flatMap((table) => table.keepChangedRows()) : [],
     ...tables.flatMap((table) => table.removeExistingRows()),
+    ...checksKeys ? tables.flatMap((table) => table.checkReusedKeys()) : [],
     ...tables.flatMap((table) => table.skipTakenValues()),
     ...tables.flatMap((table) => table.findParents()),
     {
@@ -41,6 +52,7 @@ export function stepsOf(sql: Dialect, plan: Plan): Step[] {
         union select child from blocked join cdk8s_needs on parent = cdk8s_no) select cdk8s_no from blocked`,
     },
     ...tables.flatMap((table) => table.skipBlockedRows()),
+    ...plan.allowed.includes('left-out-rows') ? [] : [LEFT_OUT_ROWS],
     ...sql.begin(plan),
     ...counted.flatMap((target) => sql.count(target, 'rows_before')),
     ...hinted([
@@ -73,6 +85,31 @@ class TableSteps {
     return [...sql.convert(target, `concat(${parts.join(', ')})`), ...sql.analyze(target.values)];
   }
 
+  /** A new row may have taken a lost key since the script was written. */
+  public keepChangedRows(): Step[] {
+    const { sql, plan, target: { values, texts, live } } = this;
+    const columns = new Set(plan.targets.flatMap((child) => child.live.foreignKeys)
+      .filter(({ parent }) => parent === live.quoted)
+      .flatMap(({ parts }) => parts.map(({ parentColumn }) => `v.${sql.identifier(parentColumn)}`)));
+    return columns.size === 0 ? [] : [{
+      run: `create temporary table ${values}_changed ${sql.keyedByNumber}
+        select v.cdk8s_no, v.cdk8s_row, ${[...columns].join(', ')} from ${values} v join ${texts} x
+        on x.cdk8s_no = v.cdk8s_no where ${this.ofLiveRow('1', `${this.firstDifference()} <> ''`)} is not null`,
+    }];
+  }
+
+  public checkReusedKeys(): Step[] {
+    const { sql, plan, target: { name, values, live } } = this;
+    return live.foreignKeys.flatMap((key) => plan.targets.filter((one) => one.live.quoted === key.parent)
+      .map((parent) => ({
+        check: `select concat('the row ', v.cdk8s_row, ${sql.literal(` of ${name} would refer to the row `)},
+            p.cdk8s_row, ${sql.literal(` of ${parent.name}, which has other values now`)})
+          from ${values} v join ${parent.values}_changed p on ${this.isParent(key)}`,
+        hint: 'If a new row has taken that key, give it an unused one. '
+          + 'Otherwise write the script again with --allow reused-key.',
+      })));
+  }
+
   /** Rows may have returned since the script was written. */
   public removeExistingRows(): Step[] {
     const { target: { values, texts, key, firstRow } } = this;
@@ -90,13 +127,13 @@ class TableSteps {
 
   public skipTakenValues(): Step[] {
     return this.target.live.uniques.flatMap((index) =>
-      this.skip(this.rowsInConflict(index), `another row has its value of ${index.name}`));
+      this.mark(this.rowsInConflict(index), `another row has its value of ${index.name}`));
   }
 
   /** A row whose parent isn't live either needs a row that returns, or is skipped. */
   public findParents(): Step[] {
     const { sql, plan, target } = this;
-    return target.live.foreignKeys.flatMap((foreignKey) => {
+    return enforcedKeysOf(target.live).flatMap((foreignKey) => {
       const orphans = `${this.hasParent(foreignKey)} and ${this.liveParent(foreignKey)} is null`;
       const parent = plan.targets.find(({ live }) => live.quoted === foreignKey.parent);
       if (parent === undefined) {
@@ -114,7 +151,8 @@ class TableSteps {
             select cdk8s_no, ${columns.join(', ')} from ${parent.values}`,
         },
         ...sql.analyze('cdk8s_parents'),
-        ...this.mark(`${joined} where p.cdk8s_no is null and ${orphans}`, `its row of ${parent.name} can't return`),
+        ...this.mark(`${joined} where p.cdk8s_no is null and ${orphans}`, `its row of ${parent.name} `
+          + (parent.isNamed ? 'can\'t return' : `is missing: add --rows ${parent.name}`)),
         {
           run: sql.insertNew('cdk8s_needs', 'child',
             `select p.cdk8s_no, v.cdk8s_no from ${joined} where p.cdk8s_no is not null and ${orphans}`),
@@ -125,10 +163,13 @@ class TableSteps {
   }
 
   public skipBlockedRows(): Step[] {
-    const { values, firstRow } = this.target;
+    const { name, values, firstRow } = this.target;
     return [
       ...this.skip(`${values} v join cdk8s_blocked b on b.cdk8s_no = v.cdk8s_no`, 'it refers to a skipped row'),
-      { run: `update cdk8s_counts set inserted = (select count(*) from ${values}) where cdk8s_no = ${firstRow}` },
+      {
+        run: `update cdk8s_counts set inserted = (select count(*) from ${values}), has_skipped = exists (
+          select 1 from cdk8s_skipped s where s.name = ${this.sql.literal(name)}) where cdk8s_no = ${firstRow}`,
+      },
     ];
   }
 
@@ -148,7 +189,7 @@ class TableSteps {
   /** The server doesn't check the foreign keys in MySQL, or without triggers. */
   public checkParents(): Step[] {
     const { sql, target: { name, values, live } } = this;
-    const parents = live.foreignKeys.map((foreignKey) =>
+    const parents = enforcedKeysOf(live).map((foreignKey) =>
       `${this.hasParent(foreignKey, 't')} and ${this.liveParent(foreignKey, 't', sql.parentLock)} is null`);
     return parents.map((isOrphan) => ({
       check: `select concat('the row ', cdk8s_row, ${sql.literal(` of ${name} would refer to a missing row`)})

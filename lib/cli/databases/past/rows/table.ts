@@ -38,6 +38,10 @@ export interface UniqueIndex {
 export interface ForeignKey {
   /** The `quoted` of the table that it refers to. */
   readonly parent: string;
+  /** Whether it is declared NOT ENFORCED, so that a row is valid without its parent. */
+  readonly isUnenforced?: boolean;
+  /** Whether a partition has it from its table. */
+  readonly isInherited?: boolean;
   readonly parts: { readonly column: string; readonly parentColumn: string; readonly operator: string }[];
 }
 
@@ -92,4 +96,9 @@ export function tableCalled(name: string, all: Table[]): Table {
 export function nameOf(table: Table, all: Table[]): string {
   const [short, long = short] = table.names;
   return all.filter(({ names }) => names[0] === short).length > 1 ? long : short;
+}
+
+/** Returns the foreign keys whose parent a row needs. */
+export function enforcedKeysOf({ foreignKeys }: Table): ForeignKey[] {
+  return foreignKeys.filter(({ isUnenforced }) => !isUnenforced);
 }

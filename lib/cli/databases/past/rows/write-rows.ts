@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { createInterface } from 'readline';
 import { PassThrough, Writable } from 'stream';
-import { InputError, Terminal } from '../../../terminal';
+import { InputError, Invocation, Terminal, stopAt } from '../../../terminal';
 import { stream } from '../../dumps/stream';
 import { Server, execIn } from '../../server';
 import { relayed, sqlOf } from '../../transfer';
@@ -25,18 +25,21 @@ export interface RowsOptions {
 
 /** Writes the script that inserts those rows of the copy which the live database no longer has. */
 export async function writeRows(
-  copy: Server, live: Server | undefined, { output, ...options }: RowsOptions, warn: Terminal['warn'],
+  copy: Server, live: Server | undefined, { output, ...options }: RowsOptions,
+  invocation: Pick<Invocation, 'options' | 'warn'>,
 ): Promise<void> {
+  const { warn, options: { allow: allowed = [] } } = invocation;
   const [{ name, owner }, sql] = sqlOf(copy, '--rows', { postgresql: POSTGRESQL, mysql: MYSQL });
   // each of these programs is only a part of the work
   const report = (line: string): unknown => line.startsWith('dumping ') || warn(line);
   const [past, present] = [copy, live].map((server) => server && clientOf(server, sql, report));
-  const statements = await statementsForCopy(sql, { ...options, database: name, owner }, past!, present);
+  const statements = await statementsForCopy(sql, { ...options, allowed, database: name, owner }, past!, present);
   warn(live ? `comparing the copy with ${live.pod}`
-    : `warning: ${copy.name} has no primary, so the script gets all rows`);
+    : `${copy.name} has no primary, so the script gets all rows`);
   const file = await store(copy, statements, warn);
   const program = ['sh', '-c', RUN_ONCE, file, ...copy.client, ...sql.rawOutput];
-  await stream(copy, program, output, report, (script) => withNotes(script, warn));
+  await stream(copy, program, output, report, (script) =>
+    withNotes(script, warn, (harms) => stopAt(invocation, harms)));
 }
 
 function clientOf(server: Server, sql: Dialect, warn: Terminal['warn']): SqlClient {

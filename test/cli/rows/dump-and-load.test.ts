@@ -1,0 +1,137 @@
+import { Readable } from 'stream';
+import { shellClientOf } from '../../../lib/cli/databases/clients';
+import { dump } from '../../../lib/cli/databases/dumps/dump';
+import { load } from '../../../lib/cli/databases/dumps/load';
+import { runFed } from '../../../lib/cli/databases/fed-program';
+import { callWith, podOf, written } from './commands';
+import { describeWithServers } from './servers';
+
+describeWithServers('a command on data', (pair) => {
+  const isMysql = pair.engine === 'mysql';
+  const ITEMS = 'create table items (id int primary key); insert into items values (1), (2);';
+  const items = () => pair.live.sql('select id from items order by 1;').split('\n').join(' ');
+  const dumped = (options = {}) => written((file) => dump(podOf(pair.past), [], file, callWith(options)));
+  const loaded = (text: string, options = {}, pod = podOf(pair.live)) =>
+    load(pod, Readable.from([Buffer.from(text)]), callWith(options));
+
+  test('shell ends a script at its first error', async () => {
+    pair.setUp(ITEMS, '');
+    const pod = podOf(pair.live);
+    const input = Readable.from(['insert into archive select * from items;\ndelete from items;\n']);
+
+    const { code } = await runFed(pod, shellClientOf(pod.engine, pod.client),
+      { input, output: 'ignore', onErrorLine: () => {} });
+
+    expect([code, items()]).toEqual([isMysql ? 1 : 3, '1 2']);
+  });
+
+  test.each(['delete from items;', 'drop table items; create table items (id int primary key);'])(
+    'load stops at %j, except in development', async (statements) => {
+      const seeds = `insert into items values (3); ${statements} insert into items values (9);`;
+      pair.setUp(ITEMS, '');
+
+      await expect(loaded(seeds)).rejects.toThrow(/Nothing was changed.*--allow destructive-script$/);
+      expect(items()).toBe('1 2');
+      await loaded(seeds, { allow: ['destructive-script'] });
+      await loaded(seeds, {}, podOf(pair.live, 'development'));
+      await loaded('insert into items values (10);');
+      expect(items()).toBe('9 10');
+    });
+
+  test('load replaces tables only by an input that is known to be whole', async () => {
+    pair.setUp(ITEMS, 'delete from items where id = 1;');
+    const whole = await dumped();
+
+    for (const text of [ITEMS, `${whole}\ninsert into ${isMysql ? '' : 'public.'}items values (3);`]) {
+      await expect(loaded(text, { replace: true })).rejects.toThrow(/Nothing was changed.*--allow unproven-input$/);
+    }
+    expect(items()).toBe('2');
+    await loaded(ITEMS, { replace: true, allow: ['unproven-input'] });
+    expect(items()).toBe('1 2');
+    pair.live.empty();
+    await loaded(ITEMS);
+    expect(items()).toBe('1 2');
+  });
+
+  test.each([true, false])('a load can be repeated after a stop at any call, with --replace: %s', async (replace) => {
+    pair.setUp(`${ITEMS} create view recent as select * from items; create table long_texts (t text);
+      insert into long_texts values (repeat('a', 60000));`, '');
+    const whole = await dumped();
+    const state = async () => (await written((file) => dump(podOf(pair.live), [], file, callWith())))
+      .replace(/^(-- Dump completed|\\(un)?restrict).*/gm, '') + pair.live.sql(isMysql ? 'show databases;' : '');
+    const reset = () => {
+      pair.live.empty();
+      pair.live.sql(replace ? 'create table items (id int primary key); create table old (id int primary key);' : '');
+    };
+    reset();
+    const [before, undisturbed] = [await state(), podOf(pair.live)];
+    const start = jest.spyOn(undisturbed.session.kubectl, 'start');
+    const run = jest.spyOn(undisturbed.session.kubectl, 'run');
+    await loaded(whole, { replace }, undisturbed);
+    const [expected, calls] = [await state(), start.mock.calls.length + run.mock.calls.length];
+    // the last call only reads, and the previous call has the input
+    const faults = [...Array.from({ length: calls }, (_, i) => `${i + 1} before`), `${calls - 1} within`,
+      `${calls - 1} after`];
+    const outcomes = new Set<string>();
+
+    for (const fault of faults) {
+      reset();
+      const pod = podOf(pair.live);
+      pod.interrupt(fault, 55_000);
+      await loaded(whole, { replace }, pod).catch(() => {});
+      const between = await state();
+      const repetition = await loaded(whole, { replace }).then(() => 'Loaded', ({ message }) => message);
+
+      outcomes.add(between);
+      expect([fault, await state()]).toEqual([fault, expected]);
+      // a database with tables takes no dump without --replace, even if they are those of the dump
+      expect(repetition).toMatch(!replace && between === expected ? /add --replace/ : /^Loaded$/);
+    }
+
+    expect(outcomes).toEqual(new Set([before, expected]));
+  });
+
+  if (isMysql) {
+    test.each([
+      ['float', 'cast(1.8 as float)', '1234567'],
+      ['json', `json_object('a', 1.10, 'b', 0.1e0)`, `json_object('a', 12345678901234567.89)`],
+    ])('dump stops only at a value of %s that it would round', async (type, exact, rounded) => {
+      pair.setUp(`create table t (id int primary key, v ${type}); insert into t values (1, ${exact});`, '');
+
+      await loaded(await dumped(), { replace: true });
+      expect(pair.live.sql(`select v = ${exact} from t;`)).toBe('1');
+      pair.past.sql(`insert into t values (2, ${rounded});`);
+      await expect(dumped()).rejects.toThrow(/round values of t\.v.*--allow changed-values$/);
+      expect(await dumped({ allow: ['changed-values'] })).toContain('Dump completed');
+    });
+
+    test.each([
+      [`set sql_mode = ''; create table t (id tinyint primary key); insert into t values (300);`, { replace: true }],
+      ['insert ignore into items values (99999999999);', {}],
+    ])('load stops at a value that the server would change: %s', async (text, options) => {
+      pair.setUp(ITEMS, '');
+
+      await expect(loaded(text, options, podOf(pair.live, 'development'))).rejects.toThrow(/--allow changed-values$/);
+      expect(items()).toBe('1 2');
+      await loaded(text, { ...options, allow: ['changed-values'] }, podOf(pair.live, 'development'));
+    });
+
+    test('load names the setting for a foreign key to a column that is not unique', async () => {
+      pair.live.empty();
+
+      await expect(loaded(`create table a (id int primary key, n int, key (n));
+        create table b (id int primary key, n int, foreign key (n) references a (n));`))
+        .rejects.toThrow('set restrict_fk_on_non_standard_key to OFF');
+    });
+  } else {
+    test('load takes a comment on a schema of the superuser, and keeps one on a schema of the owner', async () => {
+      pair.setUp(`${ITEMS} create schema own; comment on schema own is 'it''s $load$ ü';
+        reset role; create schema topology; comment on schema topology is 'PostGIS Topology schema';`, '');
+
+      await loaded(await dumped(), { replace: true });
+
+      expect([items(), pair.live.sql(`select obj_description('own'::regnamespace);`)])
+        .toEqual(['1 2', 'it\'s $load$ ü']);
+    });
+  }
+});

@@ -10,7 +10,9 @@ import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { sampleOf } from '../sweep';
 
 /** Secrets that are created outside of the manifests. */
-const SECRETS = ['mail', 'login', 'rds', 'bucket', 'google', 'keycloak-cert', 'maxmind', 'pager', 'registry-cert', 'dex-cert', 'dex-config'];
+const SECRETS = ['mail', 'login', 'rds', 'bucket', 'google', 'keycloak-cert', 'maxmind', 'pager', 'registry-cert', 'dex-cert', 'dex-config',
+  // an init container creates it
+  'mattermost-binding-database'];
 /** Hosts outside of the cluster. */
 const HOSTS = [
   'mail.example.com', 's3.eu-central-1.amazonaws.com', ...['chat', 'login', 'netbox', 'id'].map((name) => `${name}.abc123.eu-central-1.rds.amazonaws.com`),

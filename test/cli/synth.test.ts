@@ -8,7 +8,7 @@ const ROOT = join(__dirname, '../..');
 const START = `import { Chart } from 'cdk8s';
 import { PatternApp, PatternDefaults, Worker } from '${ROOT}/lib';
 const app = new PatternApp();
-PatternDefaults.of(app).set({ strict: true });
+PatternDefaults.of(app).set({ labels: { team: 'a' } });
 const chart = new Chart(app, 'shop');
 `;
 
@@ -47,8 +47,8 @@ describe('synth', () => {
     const calls = ['a', 'b'].map((id) => `new Worker(chart, '${id}', { image: 'a:1', replicas: 0 });`);
 
     expect(synth(program(...calls)).lines).toEqual([
-      expect.stringMatching(/^main\.ts:6: error: \[shop\/a\] strict: /), `  | ${calls[0]}`,
-      expect.stringMatching(/^main\.ts:7: error: \[shop\/b\] strict: /), `  | ${calls[1]}`,
+      expect.stringMatching(/^main\.ts:6: error: \[shop\/a\] it has no pods/), `  | ${calls[0]}`,
+      expect.stringMatching(/^main\.ts:7: error: \[shop\/b\] it has no pods/), `  | ${calls[1]}`,
     ]);
   });
 

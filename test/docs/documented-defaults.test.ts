@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import * as cdk8s from 'cdk8s';
 import * as library from '../../lib';
-import { aChart } from '../given';
+import { aLenientChart } from '../given';
 import type { Value } from '../hostile/assembly';
 import { api } from '../hostile/run-test-cases';
 import { TestCases } from '../hostile/test-cases';
@@ -25,6 +25,7 @@ function expressionOf({ docs, type }: Value, construct = ''): string | undefined
   }
   const forms: [RegExp, string, boolean?][] = [
     [new RegExp(`^- .*; (\\S+) for an? \`${construct}\`$`), '$1'],
+    [new RegExp(`^- .*; (\\d+) for a \`${construct}\` without a readiness probe$`), 'Duration.seconds($1)'],
     [/^- `?(\d+|true|false|'[^']*'|[A-Z]\w+\.\w+(\([^)]*\))?)`?($|[,:;] .*)/, '$1', !api[type.fqn!]?.datatype],
     [/^- (\d+) (second|minute|hour)s?($|[,:;] .*)/, 'Duration.$2s($1)'],
     [/^- none($|: .*)/, type.collection?.kind === 'array' ? '[]' : '{}', type.collection !== undefined],
@@ -38,7 +39,7 @@ function expressionOf({ docs, type }: Value, construct = ''): string | undefined
 
 /** The objects of a usage with additional props, or undefined if it is rejected. */
 function render({ build }: Usage, props: object): unknown {
-  const chart = aChart();
+  const chart = aLenientChart();
   try {
     build(chart, props);
     return chart.toJson();
@@ -53,6 +54,9 @@ const APPLIED_AT_RUN_TIME = [
 ];
 /** Defaults that apply at bootstrap. The controller compares only explicit values with the server, which may be restored from another cluster. */
 const VERIFIED_IF_SET = ['PostgresInitdb.dataChecksums', 'PostgresInitdb.encoding', 'PostgresInitdb.walSegmentSize'];
+/** The name of a stored OneOffJob has the digest of the value that was set, so setting it is a change. */
+const IN_THE_NAME = ['RunOnceProps.retries'];
+const EXEMPT = [...APPLIED_AT_RUN_TIME, ...VERIFIED_IF_SET, ...IN_THE_NAME];
 
 const structs = Object.values(api).filter(({ datatype }) => datatype);
 const compared = new Set<Value>();
@@ -71,7 +75,7 @@ describe('a documented default renders the same as an omitted prop', () => {
           return false;
         }
         compared.add(prop);
-        return !isDeepStrictEqual(explicit, omitted) && ![...APPLIED_AT_RUN_TIME, ...VERIFIED_IF_SET].includes(`${struct.name}.${prop.name}`);
+        return !isDeepStrictEqual(explicit, omitted) && !EXEMPT.includes(`${struct.name}.${prop.name}`);
       }).map((prop) => `${usage.path}.${prop.name}: ${prop.docs!.default}`);
     });
     expect(different).toEqual([]);

@@ -50,10 +50,11 @@ describe.each(sampleOf<[string, EngineSample, Engine]>([
   // only DATA has backups
   ['Valkey', { ...VALKEY, props: WITH_ACCOUNTS.props }, valkey({ tls })],
 ], 4))('%s as a custom engine', (_, sample, fullest) => {
-  /** The backup programs of custom engines have more rights, and a CronJob starts their first backup. */
+  /** The backup programs of custom engines have more rights, and a CronJob starts their first backup. They set no sysctls. */
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aLenientChart(), props))
     .filter(({ kind, metadata }) => !['Deployment', 'CronJob', 'ReplicaSet'].includes(kind) && !metadata.name.includes('-programs-'))
     .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom))
+    .map((object) => JSON.parse(JSON.stringify(object, (key, value) => key === 'sysctls' ? undefined : value)))
     .map((object) => props.backup ? withoutFirstBackup(object) : object);
 
   test('has no findings', () => {

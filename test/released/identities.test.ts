@@ -279,7 +279,7 @@ describe('reproducible output', () => {
   });
 
   testIfFull('another process renders the same bytes', () => {
-    const program = 'const { App } = require("cdk8s"); const app = withTestData(new App()); new (require("./apps/shop/shop").Shop)(app, "shop"); process.stdout.write(app.synthYaml());';
+    const program = 'const { App } = require("cdk8s"); const app = new App(); new (require("./apps/shop/shop").Shop)(app, "shop"); process.stdout.write(app.synthYaml());';
     const there = execFileSync(process.execPath, ['-r', 'ts-node/register', '-e', program], { cwd: `${__dirname}/../..`, encoding: 'utf8', maxBuffer: 1 << 24 });
     expect(there).toBe(here.synthYaml());
   });

@@ -13,6 +13,12 @@ const DELIBERATE = [
   /Job migrate: container prepare: resources: limits: memory was "64Mi"/,
   // a command is repeated only with `retries`
   /Job [\w-]+: backoffLimit was 3, and is 0$/,
+  // the script of the proxy has nothing that Flux would substitute
+  /Deployment [\w-]+: container proxy-[\w-]+: command was /,
+  // a Worker without a readiness probe counts as ready later
+  /Deployment [\w-]+: progressDeadlineSeconds was 300, and is 315$/,
+  // Valkey is backed up each hour
+  /CronJob jobs-backup: schedule was "0 2 \* \* \*", and is "0 \* \* \* \*"$/,
   // with Traefik, a path no longer matches those that only begin like it
   /Ingress (search|alertmanager): rules was /,
 ];

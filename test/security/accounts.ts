@@ -55,7 +55,7 @@ export function render(chart = aChart()): any[] {
   PatternDefaults.of(client).acknowledge('api-server-unknown', 'the page describes the default');
   database.endpoint.allowClient('client', 'shop');
   client.connectTo(Connection.shared('postgresql', 'shop'), { env: { DATABASE_URL: 'uri' } });
-  new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2' });
+  new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2' }).connectTo(database);
   return objectsOf(chart);
 }
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'child_process';
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import * as fc from 'fast-check';
-import { PatternDefaults, PersistentFolder, Volume } from '../../../lib';
+import { PersistentFolder, Volume } from '../../../lib';
 import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
@@ -21,7 +21,6 @@ const PROCESS: Process = { command: ['rake'], input: 'pipe' };
 const objectsOf = (build: Build): KubeObject[] => clusterAfter(manifestsOf(build)).all;
 
 const SHOP = objectsOf((chart) => {
-  PatternDefaults.of(chart.node.root as App).set({ strict: false });
   const [orders, stock] = [aDatabase(chart), aDatabase(chart, {}, 'stock')];
   const [api, mailer] = [aWebApp(chart, { metadata: { labels: { team: 'a' } } }), aWorker(chart)];
   const migrate = aMigration(chart, { before: [api] });

@@ -40,6 +40,7 @@ const APPS: [string, (app: App) => unknown][] = [
   }],
   ['a warning that arises while an object is rendered', (app) => {
     jest.spyOn(console, 'warn').mockImplementation();
+    PatternDefaults.of(app).set({ strict: false });
     Patch.of(aWebApp(aChart('shop', app))).merge({ metadata: { name: 'api' } });
   }],
   ['dependencies', (app) => {

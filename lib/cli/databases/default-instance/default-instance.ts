@@ -1,10 +1,9 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
   BrokerEngine, ClusterBackup, DatabaseEngine, KeyValueEngine, KeyValueStore, MessageBroker, MysqlVersion,
-  PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
+  PatternDefaults, PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../../..';
 import type { KubeObject } from '../../../analysis/objects';
-import { WARNING_IDS, Warnings } from '../../../core';
 import { versionOf } from '../../../analysis/updates';
 
 /** What an instance has beside the required props. */
@@ -17,8 +16,9 @@ export interface DefaultInstanceOptions {
 /** Returns the manifests of an instance with the default settings. */
 export function defaultInstance(product: string, namespace: string, options: DefaultInstanceOptions): KubeObject[] {
   const chart = new Chart(new App(), 'prove', { namespace });
-  // its data is thrown away, and its store is that of the command line
-  WARNING_IDS.forEach((id) => Warnings.of(chart).acknowledge(id));
+  // the command line has no way to acknowledge a warning about its store
+  PatternDefaults.of(chart).set({ strict: false });
+  PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');
   const { backup, image } = options;
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {

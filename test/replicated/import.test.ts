@@ -121,7 +121,7 @@ describe('an import', () => {
     const findings = steps.slice(1).map((after, i) => analyzeUpdate(steps[i], after).findings
       .filter(({ severity }) => severity !== 'note').map(({ severity, rule }) => `${severity} ${rule}`));
 
-    expect(findings).toEqual([['warning irreversible'], ['warning traffic-denied', 'warning pods-stopped']]);
+    expect(findings).toEqual([['error irreversible'], ['warning traffic-denied', 'warning pods-stopped']]);
   });
 
   test('is no part of the copy that prove tests', () => {

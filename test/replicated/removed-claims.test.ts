@@ -34,7 +34,7 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('whenScal
   });
 
   test('is a warning of diff when it is set, and in a scale-down', () => {
-    expect(rules(retaining, deleting)).toContain('warning retention-weakened');
+    expect(rules(retaining, deleting)).toContain('error retention-weakened');
     expect(rules(render(ClaimRetention.DELETE, 5), deleting)).toContain('warning claims-deleted');
     expect(rules(render(ClaimRetention.RETAIN, 5), retaining)).not.toContain('warning claims-deleted');
   });

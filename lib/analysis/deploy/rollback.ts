@@ -70,7 +70,7 @@ export function rollbackOf(now: Aftermath): Rollback {
     ...unsafeChanges(update),
     ...analyzeUpdate(manifests, rolledBack, { others: [...settings, ...deletedClaims] }).findings
       .filter(({ effect }) => HARMFUL.includes(effect))
-      // these warn of a mount that moves back, or of data that no pod keeps anyway
+      // this warns of data that no pod keeps anyway
       .filter(({ rule, severity }) => !(rule === 'volume-replaced' && severity === 'warning'))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];

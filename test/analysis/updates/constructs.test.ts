@@ -1,16 +1,16 @@
 import { App, Chart, Size } from 'cdk8s';
-import { Connection, DatabaseEngine, FileSource, Peer, PostgresVersion, RecoveryTarget, RestoreSource, Volume } from '../../../lib';
+import { AppSecret, Connection, DatabaseEngine, FileSource, Peer, PostgresVersion, RecoveryTarget, RestoreSource, Volume } from '../../../lib';
 import { matchers } from '../../../lib/cli/jest';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { PASSPHRASE, aStore } from '../../backup/given';
 import { folderWith } from '../../cli/invoke';
-import { aChart, aDatabase, aMigration, aStatefulApp, aWebApp, postgresql } from '../../given';
+import { aChart, aDatabase, aLenientChart, aMigration, aStatefulApp, aWebApp, postgresql } from '../../given';
 import { sampleOf } from '../../sweep';
 
 expect.extend(matchers);
 
 function shop({ database = {}, app = {}, queue = {}, connected = true } = {}): Chart {
-  const chart = aChart();
+  const chart = aLenientChart();
   const [api, orders] = [aWebApp(chart, app), aDatabase(chart, database)];
   aStatefulApp(chart, { quorum: true, ...queue });
   if (connected) api.connectTo(orders);
@@ -79,33 +79,41 @@ describe('the findings for the backups of an existing database', () => {
     .filter(({ object }) => object.kind === 'StatefulSet').map(({ rule }) => rule))];
 
   test.each(sampleOf<[string, object, object, string[]]>([
-    ['another target', source(), source(earlier), ['change-ignored']],
-    ['another backup', source(), source({ backup: '20261124-020000F' }), ['change-ignored']],
-    ['another path', source(), source({ path: 'older' }), ['change-ignored']],
-    ['a first source', {}, source(), ['change-ignored', 'restart']],
+    ['another target', source(), source(earlier), ['restore-ignored']],
+    ['another backup', source(), source({ backup: '20261124-020000F' }), ['restore-ignored']],
+    ['another path', source(), source({ path: 'older' }), ['restore-ignored']],
+    ['a first source', {}, source(), ['restore-ignored', 'restart']],
     ['no source any more', source(), {}, ['restart']],
     ['another path of a standby', source({ standby: true }), source({ standby: true, path: 'older' }), ['config-reloaded']],
     ['a promotion', source({ standby: true }), source(), ['irreversible', 'config-reloaded']],
     ['autoRecover', { backup: { store } }, { backup: { store, autoRecover: true } }, ['config-reloaded']],
     ['a passphrase', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE } }, ['backups-stopped', 'restart']],
+    ['another passphrase', { backup: { store, passphrase: PASSPHRASE } },
+      { backup: { store, passphrase: AppSecret.existing('other', ['passphrase']) } }, ['backups-stopped', 'restart']],
+    ['no backups', { backup: { store } }, { backup: undefined }, ['backups-stopped', 'restart']],
+    ['suspended backups', { backup: { store } }, { backup: { store, suspend: true } }, ['backups-stopped']],
+    ['a hibernation', { backup: { store } }, { backup: { store }, hibernate: true }, ['pods-stopped']],
+    ['a shorter retention', { backup: { store, retention: { days: 90 } } }, { backup: { store } }, ['retention-weakened', 'config-reloaded']],
+    ['a longer retention', { backup: { store } }, { backup: { store, retention: { days: 90 } } }, ['config-reloaded']],
     ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart', 'backup-missing']],
   ], 3))('%s', (_, before, after, expected) => {
     expect(rulesOf(database(before), database(after))).toEqual(expected);
   });
 
-  test.each(['backup', 'restoreFrom'])('the removal of %s with a store in the cluster is no error', (prop) => {
+  test.each(['backup', 'restoreFrom'])('the removal of %s with a store in the cluster closes no connection by mistake', (prop) => {
     const inCluster = aStore({ endpoint: 'https://s3.storage.svc', cidrs: undefined, pods: Peer.pods({ app: 's3' }, 'storage'), podPort: 7070 });
     const { findings } = analyzeUpdate(database({ [prop]: { store: inCluster, path: 'old' } }), database({}));
 
     expect(findings).toContainEqual(expect.objectContaining({ rule: 'traffic-denied', severity: 'warning' }));
-    expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
+    expect(findings.filter(({ severity }) => severity === 'error').map(({ rule }) => rule))
+      .toEqual(prop === 'backup' ? ['backups-stopped'] : []);
   });
 
   /** Returns the manifests as the cluster has them, with these fields in the StatefulSet. */
   const applied = (objects, status, spec = {}) => objects.map((object) => object.kind !== 'StatefulSet' ? object
     : { ...object, metadata: { ...object.metadata, uid: '1' }, spec: { ...object.spec, ...spec }, status });
 
-  test.each([[0, []], [3, ['change-ignored']]])('another target in a cluster with %i ready members', (readyReplicas, expected) => {
+  test.each([[0, []], [3, ['restore-ignored']]])('another target in a cluster with %i ready members', (readyReplicas, expected) => {
     const live = applied(database(source()), { readyReplicas });
 
     expect(rulesOf(live, database(source(earlier)))).toEqual(expected);
@@ -114,18 +122,18 @@ describe('the findings for the backups of an existing database', () => {
   test.each([['used', true], ['new', false]])('a restore after a hibernation into the %s path is ignored: %s', (path, is) => {
     const live = applied(database({ ...source(), backup: { store, path: 'used' } }), {}, { replicas: 0 });
 
-    expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('change-ignored')).toBe(is);
+    expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('restore-ignored')).toBe(is);
   });
 
   test.each([
-    ['runs', false, 3, true], ['hibernates', true, 0, true], ['has never started', false, 0, false],
-  ])('a passphrase that comes or goes stops the backups of a cluster that %s', (_, hibernate, readyReplicas, stops) => {
+    ['runs', false, 3], ['hibernates', true, 0], ['is down', false, 0],
+  ])('a passphrase that comes or goes stops the backups of a cluster that %s', (_, hibernate, readyReplicas) => {
     const [plain, encrypted] = [{ store }, { store, passphrase: PASSPHRASE }];
 
     for (const [before, after] of [[plain, encrypted], [encrypted, plain]]) {
       const live = applied(database({ backup: before, hibernate }), { readyReplicas });
 
-      expect(rulesOf(live, database({ backup: after })).includes('backups-stopped')).toBe(stops);
+      expect(rulesOf(live, database({ backup: after }))).toContain('backups-stopped');
     }
   });
 });

@@ -22,9 +22,9 @@ describe('the errors and warnings for a changed KeyValueStore', () => {
     ['a cache instead of data', {}, { engine: CACHE.engine }, ['error keys-lost']],
     ['data instead of a cache', CACHE, {}, ['error immutable-field']],
     ['fewer databases', {}, { engine: valkey({ parameters: { databases: '4' } }) }, ['error keys-lost']],
-    ['less memory', {}, SMALL, ['warning keys-lost']],
+    ['less memory', {}, SMALL, ['error keys-lost']],
     ['less memory for a cache', CACHE, { ...CACHE, ...SMALL }, []],
-    ['another database of an account', {}, { accounts: [{ name: 'jobs', database: 1 }] }, ['warning keys-lost']],
+    ['another database of an account', {}, { accounts: [{ name: 'jobs', database: 1 }] }, ['error keys-lost']],
     ['tls', {}, { engine: valkey({ tls }) }, ['error tls-changed']],
   ])('%s', (_, before, after, expected) => {
     expect(verdict(render(before), render(after))).toEqual(expected);

@@ -38,10 +38,10 @@ describe('diff and deploy', () => {
       .map(({ severity, rule, message, solution }) => `${severity} ${rule}: ${message}: ${solution}`);
 
   test.each(sampleOf<[string, PostgresqlEngineProps, PostgresqlEngineProps, RegExp]>([
-    ['an upgrade', { version: V17 }, UPGRADE, /^warning irreversible: pg_upgrade .* 17 to 18/],
-    ['one over two versions', { version: V16 }, { version: V18, upgradeFrom: V16 }, /^warning irreversible: .* 16 to 18/],
-    ['a second one', { version: V17, upgradeFrom: V16 }, UPGRADE, /^warning irreversible: .* 17 to 18/],
-    ['a late confirmation', { version: V18 }, UPGRADE, /^warning irreversible/],
+    ['an upgrade', { version: V17 }, UPGRADE, /^error irreversible: pg_upgrade .* 17 to 18/],
+    ['one over two versions', { version: V16 }, { version: V18, upgradeFrom: V16 }, /^error irreversible: .* 16 to 18/],
+    ['a second one', { version: V17, upgradeFrom: V16 }, UPGRADE, /^error irreversible: .* 17 to 18/],
+    ['a late confirmation', { version: V18 }, UPGRADE, /^error irreversible/],
     ['a missing confirmation', { version: V17 }, { version: V18 }, /^error major-version: .* with upgradeFrom/],
     ['the confirmation of an earlier upgrade', { version: V17, upgradeFrom: V16 }, { version: V18, upgradeFrom: V16 }, /^error .* runs 17/],
     ['a wrong old version', { version: V16 }, UPGRADE, /^error major-version: upgradeFrom is PostgreSQL 17, but the cluster runs 16/],

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../objects';
+import { KubeObject, podTemplateOf } from '../../objects';
 import { differences } from '../differences';
 import { Finding, finding } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
@@ -6,34 +6,77 @@ import { ObjectSet, idFor, namespaceOf } from '../object-set';
 import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
-/** Changes of `restoreFrom` and `backup.passphrase` that an existing database or broker doesn't follow. */
-export function* backups({ type, before, after, status }: Change, update: Update): Iterable<Finding> {
-  if (type !== 'StatefulSet') {
+const INSTANCE = 'app.kubernetes.io/instance';
+
+/** Changes of `restoreFrom` and `backup` that an existing database or broker doesn't follow, or that cost backups. */
+export function* backups(change: Change, update: Update): Iterable<Finding> {
+  if (change.type === 'StatefulSet') {
+    const [old, next] = [update.before, update.after].map((objects) => configOf(change.after, objects));
+    yield* restoreSource(change, update, old, next);
+    yield* backupPath(change, update, old.backup, next.backup);
+  }
+}
+
+function* restoreSource({ before, after, status }: Change, update: Update, old: any, next: any): Iterable<Finding> {
+  if (!isIgnored(old.restoreFrom, next.restoreFrom)) {
     return;
   }
-  const [old, next] = [update.before, update.after].map((objects) => configOf(after, objects));
+  const isStopped = before.spec.replicas === 0;
+  const hasData = isStopped
+    ? ofInstance(after, update.before, 'PersistentVolumeClaim').some(({ metadata }) => !metadata.deletionTimestamp)
+    : status === undefined || status.readyReplicas > 0;
   // a restore that has failed uses the corrected source
-  const mayHaveData = status === undefined || status.readyReplicas > 0;
-  if (mayHaveData && isIgnored(old.restoreFrom, next.restoreFrom)) {
-    yield finding('change-ignored', after, 'restoreFrom applies only to a cluster without data, so nothing is restored',
+  const isRestoring = !isStopped && old.restoreFrom !== undefined;
+  if (hasData) {
+    yield finding('restore-ignored', after, 'restoreFrom applies only to a cluster without data, so nothing is restored',
       { solution: 'restore into a cluster with another name (docs/how-to/restore.md)' });
-  }
-  const [from, to] = [old, next].map(({ backup }) => backup?.location);
-  const isSamePath = from && to && ['endpoint', 'bucket', 'path'].every((field) => from[field] === to[field]);
-  const hasHibernated = !mayHaveData && before.spec.replicas === 0;
-  if (hasHibernated && isSamePath && isIgnored(old.restoreFrom, next.restoreFrom)) {
-    yield finding('change-ignored', after, 'restoreFrom has no effect while backup.path has the backups of this cluster',
+  } else if (!isRestoring && isSamePath(old.backup, next.backup)) {
+    yield finding('restore-ignored', after, 'restoreFrom has no effect while backup.path has the backups of this cluster',
       { solution: 'to restore another state than the latest, also set a backup.path that is still empty' });
   }
-  if (mayHaveData && from && to && !isSamePath) {
-    yield finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
-      { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' });
+}
+
+function* backupPath({ after, status }: Change, update: Update, old: any, next: any): Iterable<Finding> {
+  const [wasRunning, isRunning] = [update.before, update.after].map((objects) => ofInstance(after, objects, 'CronJob')
+    .some((job) => componentOf(job) === 'backup' && !job.spec.suspend));
+  if (wasRunning && !isRunning && after.spec.replicas > 0) {
+    yield finding('backups-stopped', after, 'backup is removed or suspended, so later changes of the data have no backup',
+      { solution: 'keep backup, unless the data can be rebuilt' });
   }
-  if ((mayHaveData || hasHibernated) && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
-    const change = to.passphraseFile ? 'added' : 'removed';
-    yield finding('backups-stopped', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,
+  if (!isSamePath(old, next)) {
+    yield* old && next && (status === undefined || status.readyReplicas > 0) ? [
+      finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
+        { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' }),
+    ] : [];
+    return;
+  }
+  for (const [prop, key] of [['days', 'retentionDays'], ['count', 'retentionCount']].filter(([, one]) => (next[one] ?? 0) < old[one])) {
+    yield finding('retention-weakened', after, `backup.retention.${prop} falls from ${old[key]} to ${next[key] ?? 0}, so older backups are deleted`,
+      { solution: 'keep the retention, or set another backup.path, which leaves the old backups alone' });
+  }
+  const [from, to] = [old, next].map(({ location }, i) =>
+    location.passphraseFile && secretAt(location.passphraseFile, after, [update.before, update.after][i]));
+  if (from !== to) {
+    const change = from === undefined ? 'is added' : to === undefined ? 'is removed' : 'names another Secret';
+    yield finding('backups-stopped', after, `backup.passphrase ${change}, and a path keeps its encryption, so backups stop`,
       { solution: 'set another backup.path, or another prefix of the store, in the same apply. Keep the old path as long as you may need its backups' });
   }
+}
+
+function isSamePath(old: any, next: any): boolean {
+  return Boolean(old && next) && ['endpoint', 'bucket', 'path'].every((field) => old.location[field] === next.location[field]);
+}
+
+function ofInstance(members: KubeObject, objects: ObjectSet, ...types: string[]): KubeObject[] {
+  return objects.ofType(...types)
+    .filter((object) => namespaceOf(object) === namespaceOf(members) && object.metadata.labels?.[INSTANCE] === members.metadata.name);
+}
+
+/** Returns the name of the Secret whose key the pods of a cluster have in a file. */
+function secretAt(file: string, members: KubeObject, objects: ObjectSet): string {
+  return ofInstance(members, objects, 'StatefulSet', 'Deployment', 'CronJob')
+    .flatMap((workload) => mapsIn(podTemplateOf(workload)?.spec?.volumes)).flatMap(({ projected }) => mapsIn(projected?.sources))
+    .find(({ secret }) => mapsIn(secret?.items).some(({ path }) => file.endsWith(`/${path}`)))?.secret.name ?? '';
 }
 
 /** Whether a ConfigMap changes only in a `restoreFrom` that running members don't read. */

@@ -27,7 +27,7 @@ export function customLoss(object: KubeObject): string | undefined {
   return requestsStorage(object) ? 'can make its operator delete its volumes' : undefined;
 }
 
-/** The volumes and members of any operator, recognised by the usual names of their fields. The operator decides, so these are warnings. */
+/** The volumes and members of any operator, recognised by the usual names of their fields. */
 export function* customResources({ type, before, after, fields }: Change): Iterable<Finding> {
   if (fields.length === 0 || type === CNPG_CLUSTER || podTemplateOf(before) || !requestsStorage(before)) {
     return;
@@ -35,7 +35,7 @@ export function* customResources({ type, before, after, fields }: Change): Itera
   const next = new Map(fieldsOf(after.spec));
   for (const [field, from] of fieldsOf(before.spec).filter(([path, value]) => typeof value !== 'object' && value !== next.get(path))) {
     const [to, isStorage] = [next.get(field), STORAGE.test(field)];
-    const details = { field, severity: 'warning', solution: 'take a backup, and check in the documentation of the operator that it supports the change' } as const;
+    const details = { field, solution: 'take a backup, and check in the documentation of the operator that it supports the change' };
     if (isStorage && /\.(size|storage)$/.test(field) && growth(from, to) < 0) {
       yield finding('volume-shrunk', after, `${field} shrinks from ${from} to ${to}, which only a new, empty volume can do`, details);
     } else if (isStorage && /\.(class|storageClass(Name)?)$/.test(field)) {

@@ -25,7 +25,7 @@ export function* irreversible({ before, after, added, changes }: Update): Iterab
     .map((change) => finding('irreversible', change.after, PROMOTION, { solution }));
   const followed = changes.flatMap((change) => Object.values(change.after.metadata.annotations ?? {}));
   yield* added.filter((job) => job.kind === 'Job' && followsRollout(job) && followed.includes(job.metadata.name)).map((job) =>
-    finding('irreversible', job, 'the migration runs after the rollout, and may remove what the previous version needs', { solution }));
+    finding('irreversible', job, 'the migration runs after the rollout, and may remove what the previous version needs', { severity: 'warning', solution }));
 }
 
 function* finalSteps(old: any, next: any): Iterable<string> {

@@ -40,7 +40,7 @@ export function* removals(update: Update): Iterable<Finding> {
       yield dataRemoved(object, loss, successor);
     } else if (INSTALLER.test(typeOf(object))) {
       yield finding('data-removed', object, 'it leaves the manifests, and pruning can make its controller delete all that it has installed, including claims',
-        { severity: 'warning', solution: 'keep it, or check that its objects have no data and no clients' });
+        { solution: 'keep it, or check that its objects have no data and no clients' });
     } else if (successor) {
       yield* mounts({ before: object, after: successor });
       yield finding('recreated', object, `it is replaced by ${displayName(successor)}: pruning stops the old pods before the new pods are ready`,
@@ -70,7 +70,7 @@ function isOfRemovedMember(service: KubeObject, update: Update): boolean {
 export function* hooksWithData(update: Update): Iterable<Finding> {
   for (const object of update.replacedByHooks.filter((old) => lossOf(old, update) && !(hookOf(old) && old.kind === 'CustomResourceDefinition'))) {
     yield finding('data-removed', object, `it ${hookOf(object) ? 'is' : 'becomes'} a hook, so Helm or Argo CD deletes it in the update, which ${lossOf(object, update)}`,
-      { severity: hookOf(object) ? 'warning' : 'error', solution: 'remove the hook annotation, unless the data is temporary' });
+      { solution: 'remove the hook annotation, unless the data is temporary' });
   }
 }
 

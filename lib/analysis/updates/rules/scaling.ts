@@ -1,7 +1,7 @@
 import { KubeObject, containersOf, selects } from '../../objects';
 import { claimNames, membersOf } from '../claims';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { HIBERNATED, WHEN_SCALED, componentOf, hasController, isController } from '../library-objects';
+import { HIBERNATED, WHEN_SCALED, componentOf, hasController, isController, isOfMembers } from '../library-objects';
 import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
@@ -36,6 +36,9 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
       : { field, solution: 'remove replicas from the last applied configuration first', commands: [kubectl('apply edit-last-applied', after)] });
   } else if (from !== to && isAutoscaled(after, update.after)) {
     yield finding('replicas-reset', after, `the apply sets replicas from ${from} to ${to}, although an autoscaler manages it`, { field, solution: 'leave replicas out of the manifest' });
+  } else if (from === 0 && to > 0 && change.applied.spec?.replicas !== 0 && !isOfMembers(after) && !isController(after)) {
+    yield finding('stopped-app-starts', after, `somebody has scaled it to zero, as for a repair of its data, and the apply starts it with ${to}`,
+      { field, solution: 'wait until that work has ended, and then accept this finding' });
   } else if (from !== to) {
     yield to === 0
       ? finding('pods-stopped', after, `it is scaled from ${from} to 0 pods`, { field, solution: 'keep at least one pod while it has clients' })
@@ -125,7 +128,7 @@ function* shiftedOrdinals({ before, after }: Change): Iterable<Finding> {
     const message = `ordinals.start replaces ${listed(removed)} by ${listed(added)}`;
     const options = { field: 'spec.ordinals', solution: 'keep ordinals.start, or add the new members first and remove the others in a second apply' };
     yield claimNames(before).length > 0
-      ? finding('volume-replaced', after, `${message}, with other claims`, { ...options, severity: 'warning' })
+      ? finding('volume-replaced', after, `${message}, with other claims`, options)
       : finding('recreated', after, message, options);
   }
 }

@@ -39,13 +39,13 @@ function* lostKeys(members: KubeObject, old: any, next: any): Iterable<Finding> 
   const [from, to] = [old, next].map(({ parameters }) => Math.floor(Number(parameters?.maxmemory) / 2 ** 20));
   if (to < from) {
     yield finding('keys-lost', members, `maxmemory shrinks from ${from} to ${to} MiB: with more data, writes fail and members may not start`,
-      { severity: 'warning', solution: 'check used_memory in INFO first' });
+      { solution: 'check used_memory in INFO first' });
   }
   for (const { name, database } of mapsIn(old.accounts)) {
     const selected = mapsIn(next.accounts).find((account) => account.name === name)?.database ?? database;
     if (selected !== database) {
       yield finding('keys-lost', members, `the account ${name} selects database ${selected}, and its keys remain in ${database}`,
-        { severity: 'warning', solution: 'keep the number, or stop its clients and move the keys with MOVE or SWAPDB' });
+        { solution: 'keep the number, or stop its clients and move the keys with MOVE or SWAPDB' });
     }
   }
 }

@@ -28,7 +28,7 @@ export function* majorVersions(change: Change, update: Update): Iterable<Finding
       yield* versionChange(after, name, product, from, to);
     } else if (product && nextProduct && from && !to && !successor!.image.includes('@')) {
       yield finding('major-version', after, `${product.name} changes from version ${from[0]} to a tag without a version, which may be another major version`,
-        { severity: 'warning', solution: 'use a tag with the version' });
+        { solution: 'use a tag with the version' });
     }
   }
 }

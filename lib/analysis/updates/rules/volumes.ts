@@ -92,7 +92,7 @@ export function* mounts({ before, after }: Pick<Change, 'before' | 'after'>): It
       yield finding('volume-replaced', after, `${path} is ${successor ? `the ${successor.source} instead of` : 'no longer'} the ${source}, so new pods start without its data`, details);
     } else if (!successor && !remaining.some((mount) => old.some((known) => known.path === mount.path))) {
       yield finding('volume-replaced', after, `the ${source} moves from ${path} to ${remaining[0].path}`,
-        { severity: 'warning', solution: 'check that the program uses the new path: files at the previous path are lost with the pod' });
+        { solution: 'check that the program uses the new path: files at the previous path are lost with the pod' });
     }
   }
 }
@@ -109,7 +109,7 @@ function* dataDirectories({ before, after }: Change): Iterable<Finding> {
         // the default of the image, and the result of $(VARIABLE), are unknown
         const isCertain = values.every((value) => value !== undefined && !String(value).includes('$('));
         yield finding('volume-replaced', after, `${name} changes, so the server ${isCertain ? 'starts' : 'may start'} without its data in the ${mount.source}`,
-          { severity: isCertain ? 'error' : 'warning', solution: 'keep the data directory, or move the files while the server is stopped' });
+          { solution: 'keep the data directory, or move the files while the server is stopped' });
       }
     }
   }

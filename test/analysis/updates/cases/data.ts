@@ -21,10 +21,15 @@ function store(persistent: boolean, tls = false) {
   ];
 }
 
-function backedUp(passphraseFile?: string) {
+function backedUp(passphraseFile?: string, restoreFrom?: object) {
   const [members] = store(true);
-  const data = { 'config.json': JSON.stringify({ backup: { location: { path: 'a', passphraseFile } } }) };
+  const data = { 'config.json': JSON.stringify({ backup: { location: { path: 'a', passphraseFile } }, restoreFrom }) };
   return [members, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...members.metadata, name: 'my-app-backup-config' }, data }];
+}
+
+function stoppedByHand() {
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(deployment({ 'spec.replicas': 2 })) };
+  return deployment({ 'spec.replicas': 0, 'metadata.uid': '1', 'metadata.annotations': annotations });
 }
 
 /** Volumes, quorums and versions. */
@@ -39,7 +44,7 @@ export const DATA: UpdateCase[] = [
   ['a StatefulSet in another namespace', ...change(statefulSet, 'metadata.namespace', 'a', 'b'), ['error data-renamed']],
   ['a StatefulSet that becomes a Deployment', [statefulSet()], [deployment()], ['error data-renamed']],
   ['a removed StatefulSet', [statefulSet()], [], ['error data-removed']],
-  ['a promoted Cluster', ...change(cluster, 'spec.replica.enabled', true, false), ['warning irreversible']],
+  ['a promoted Cluster', ...change(cluster, 'spec.replica.enabled', true, false), ['error irreversible']],
   ['a removed claim', [claim()], [], ['error data-removed']],
   ['a kept claim that its StatefulSet adopts', [statefulSet(), claim({ metadata: { name: 'data-my-app-0', annotations: { 'helm.sh/resource-policy': 'keep' } } })], [statefulSet()], []],
   ['a removed Namespace', [kind('v1', 'Namespace')()], [], ['error data-removed']],
@@ -63,11 +68,11 @@ export const DATA: UpdateCase[] = [
   ['a forced replacement of a StorageClass', ...edit(storageClass, FORCED, { reclaimPolicy: 'Retain' }), ['warning recreated']],
   ['the parameters of a StorageClass', ...edit(storageClass, {}, { 'parameters.iops': '4000' }), [IMMUTABLE]],
   ['expansion in a StorageClass', ...edit(storageClass, {}, { allowVolumeExpansion: true, reclaimPolicy: 'Delete' }), []],
-  ['whenDeleted: Delete', ...edit(statefulSet, {}, { [`${RETENTION}.whenDeleted`]: 'Delete' }), ['warning retention-weakened']],
+  ['whenDeleted: Delete', ...edit(statefulSet, {}, { [`${RETENTION}.whenDeleted`]: 'Delete' }), ['error retention-weakened']],
   ['a scale-down with whenScaled: Delete', ...scale(3, 2, { [`${RETENTION}.whenScaled`]: 'Delete' }), ['error claims-deleted', 'note scaled']],
   ['higher ordinals with whenScaled: Delete', ...edit(statefulSet, { [`${RETENTION}.whenScaled`]: 'Delete' }, { 'spec.ordinals.start': 1 }),
-    ['error claims-deleted', 'warning volume-replaced']],
-  ['higher ordinals', ...edit(statefulSet, {}, { 'spec.ordinals.start': 1 }), ['warning volume-replaced']],
+    ['error claims-deleted', 'error volume-replaced']],
+  ['higher ordinals', ...edit(statefulSet, {}, { 'spec.ordinals.start': 1 }), ['error volume-replaced']],
   ['higher ordinals without claims',
     ...edit(statefulSet, { 'spec.volumeClaimTemplates': undefined, [`${MAIN}.volumeMounts`]: undefined }, { 'spec.ordinals.start': 1 }),
     ['warning recreated']],
@@ -88,6 +93,9 @@ export const DATA: UpdateCase[] = [
   ['Valkey for Redis of the same version', ...images('redis:7.2.4', 'valkey/valkey:7.2.5'), [RESTART]],
   ['a store that becomes a cache', store(true), store(false), ['error keys-lost']],
   ['a store that loses its TLS', store(true, true), store(true), ['error tls-changed']],
+  ['a restore into a store with data', backedUp(), backedUp(undefined, { location: { path: 'b' } }), ['error restore-ignored']],
+  ['an app that was stopped for a repair', [stoppedByHand()], [deployment({ 'spec.replicas': 2 })], ['error stopped-app-starts']],
+  ['an app that the manifests had stopped', ...change(deployment, 'spec.replicas', 0, 2), ['note scaled']],
   ['backups that lose their passphrase', backedUp('passphrase'), backedUp(), ['error backups-stopped']],
   ['a skipped series of etcd', ...images('etcd:v3.4.0', 'etcd:v3.6.0'), ['error major-version', RESTART]],
   ['a major version of an unknown program', ...images('app:1.9', 'app:2.0'), ['warning major-version', RESTART]],

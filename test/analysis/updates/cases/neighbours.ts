@@ -23,7 +23,7 @@ const backedUpAs = (role: string) => {
   warningsOf(() => objects = database({ backup }));
   return objects;
 };
-const REMAINS = ['warning login-remains', RESTART];
+const REMAINS = ['error login-remains', RESTART];
 
 /** Users that are removed, identities that change, and clusters that restart together. */
 export const NEIGHBOURS: UpdateCase[] = [
@@ -31,7 +31,7 @@ export const NEIGHBOURS: UpdateCase[] = [
   ['a removed user of MySQL', database({ engine: mysql() }, 'b'), database({ engine: mysql() }), REMAINS],
   ['a removed account of RabbitMQ', broker({}, 'b'), broker({}), REMAINS],
   ['an account in `removed`', broker({}, 'b'), broker({ removed: [RabbitmqRemoval.account('b')] }),
-    ['warning irreversible', RESTART]],
+    ['error irreversible', RESTART]],
   ['a removed account of Valkey', store('b'), store(), [RESTART]],
   ['another role for backups', backedUpAs('a'), backedUpAs('b'), ['warning stale-config']],
   ['one of two databases restarts', sized('100m', '100m'), sized('100m', '200m'), [RESTART, RESTART]],

@@ -34,7 +34,7 @@ export const PUBLIC_CHARTS: UpdateCase[] = [
   ['stable/redis 4.0.0: no chart label in the selector and the claim template',
     [statefulSet({ ...labelled({ ...APP, chart: 'v3' }), [`${CLAIM}.metadata.labels.chart`]: 'v3' })], [statefulSet()], [IMMUTABLE, IMMUTABLE]],
   // https://github.com/helm/charts/tree/master/stable/redis#to-500
-  ['stable/redis 5.0.0: the data in /data', ...change(statefulSet, `${MAIN}.volumeMounts.0.mountPath`, '/redis/data', '/data'), ['warning volume-replaced', RESTART]],
+  ['stable/redis 5.0.0: the data in /data', ...change(statefulSet, `${MAIN}.volumeMounts.0.mountPath`, '/redis/data', '/data'), ['error volume-replaced', RESTART]],
   // https://github.com/helm/charts/tree/master/stable/redis#700
   ['stable/redis 7.0.0: replicas in a StatefulSet', [deployment()], [statefulSet()], ['warning recreated']],
   // https://github.com/sentry-kubernetes/charts/pull/483

@@ -13,7 +13,8 @@ deployments apps/v1 true Deployment
 statefulsets apps/v1 true StatefulSet
 cronjobs batch/v1 true CronJob
 jobs batch/v1 true Job`;
-const FIRST_CALL = { seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+/** The options of a call that may be the first of its command. */
+export const FIRST_CALL = { seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
 
 /** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
 export function resourceOf(object: KubeObject): string {

@@ -6,8 +6,10 @@ import { Command, InputError, Invocation, STAGE_OPTIONS } from '../terminal';
 import { Context, contextCalled, contextsOf, describeContext } from './contexts';
 import { KUBECTL_OPTIONS, Kubectl } from './kubectl';
 import { ClusterReader } from './reader';
-import { checkCluster, checkNamespace, contextOf, doubtAbout, flagsOf, record } from './stages/placement';
+import { Identified, identified } from './stages/identity';
+import { checkCluster, checkNamespace, contextOf, doubtAbout, flagsOf, isOf } from './stages/placement';
 import { NPX, ProjectStage, mainNamespaceOf, stagesIn } from './stages/project-stage';
+import { record, recordIdentity } from './stages/recording';
 import { PREVIEW, Targets } from './stages/targets';
 
 /** The options of commands that use a cluster. */
@@ -41,7 +43,7 @@ export interface Session {
   /** That of `--stage`, or the one that the project has recorded for the namespace or the manifests. */
   readonly stage?: ProjectStage;
   /** It is known if the project has stages. */
-  readonly context?: Context;
+  readonly context?: Identified;
   readonly warn: Invocation['warn'];
 }
 
@@ -56,15 +58,12 @@ export async function openSession(invocation: Invocation, purpose: Purpose = {})
   }
   const place = stage
     ? await placeOfStage(stage, kubectl, invocation, purpose) : await placeOf(kubectl, invocation, purpose);
-  const isFirst = stage !== undefined && stage.target === undefined && purpose.writes === true;
-  if (isFirst) {
-    await confirmTarget(stage, place, invocation);
-  }
-  // a cluster is recorded only if it responds
-  const cluster = purpose.builtInOnly && !isFirst
-    ? ClusterReader.ofBuiltIn(kubectl) : await ClusterReader.open(kubectl);
-  if (isFirst) {
-    warn(record(stage, place.context!, place.namespace));
+  checkPlace(place, invocation, purpose);
+  const cluster = purpose.builtInOnly ? ClusterReader.ofBuiltIn(kubectl) : await ClusterReader.open(kubectl);
+  if (purpose.writes && stage !== undefined && stage.target === undefined) {
+    record(stage, place.context!, place.namespace);
+  } else if (purpose.writes && place.stage !== undefined) {
+    recordIdentity(place.stage, place.context!);
   }
   return { ...place, namespace: purpose.ownNamespace ?? place.namespace, kubectl, cluster, warn };
 }
@@ -111,26 +110,46 @@ export function checkManifests({ stage, context, namespace }: Place, manifests: 
   checkNamespace(stage, context!, namespaceIn(manifests) ?? namespace);
 }
 
+/** The one check of cluster and namespace, before a command sends anything. */
+function checkPlace(place: Place, { options, warn }: Invocation, { writes, manifests = [] }: Purpose): void {
+  const { stage, context } = place;
+  if (stage === undefined) {
+    return;
+  }
+  checkManifests(place, manifests);
+  checkCluster(stage, context!);
+  const doubt = options.context === undefined ? doubtAbout(stage, context!) : undefined;
+  if (doubt !== undefined && writes) {
+    throw new InputError(doubt);
+  }
+  if (doubt !== undefined) {
+    warn(`warning: ${doubt}`);
+  }
+}
+
 async function placeOfStage(
   stage: ProjectStage, kubectl: Kubectl, invocation: Invocation, purpose: Purpose,
 ): Promise<Place> {
-  const [{ options, warn }, { target }, { manifests = [] }] = [invocation, stage, purpose];
+  const [{ options, warn }, { name, target }, { manifests = [] }] = [invocation, stage, purpose];
   const contexts = await contextsOf(kubectl);
-  const context = target && options.context === undefined
-    ? contextOf(stage, target, contexts) : contextCalled(options.context, contexts);
-  checkCluster(stage, context);
+  const named = target && options.context === undefined ? undefined : contextCalled(options.context, contexts);
   const given = purpose.ownNamespace === undefined ? options.namespace : undefined;
-  const known = stage.name === PREVIEW ? stage.variables.NAMESPACE : target?.namespace;
-  const namespace = known ?? namespaceIn(manifests) ?? await stage.declaredNamespace() ?? given ?? context.namespace;
+  const known = name === PREVIEW ? stage.variables.NAMESPACE : target?.namespace;
+  const namespace = known ?? namespaceIn(manifests) ?? await stage.declaredNamespace() ?? given
+    ?? (name === PREVIEW || target ? undefined : named!.namespace);
+  if (namespace === undefined) {
+    throw new InputError(`${name} has no namespace: name it with --namespace, or give the program's chart one`);
+  }
   if (given !== undefined && given !== namespace) {
-    throw new InputError(`${stage.name} runs in the namespace ${namespace}, got '${given}': leave out --namespace`);
+    throw new InputError(`${name} runs in the namespace ${namespace}, got '${given}': leave out --namespace`);
   }
-  checkManifests({ stage, context, namespace }, manifests);
+  if (target === undefined && purpose.writes) {
+    await confirmTarget(stage, named!, invocation);
+  }
+  const context = named
+    ? await identified(kubectl, named, namespace) : await contextOf(stage, kubectl, contexts, namespace);
   kubectl.use(context.name);
-  warn(`${stage.name}: using the namespace ${namespace} in ${describeContext(context)}`);
-  if (target && options.context === undefined) {
-    doubtAbout(stage, context).forEach((line) => warn(line));
-  }
+  warn(`${name}: using the namespace ${namespace} in ${describeContext(context)}`);
   return { stage, context, namespace };
 }
 
@@ -150,32 +169,29 @@ async function placeOf(kubectl: Kubectl, invocation: Invocation, purpose: Purpos
   }
   const context = contextCalled(options.context, await contextsOf(kubectl));
   const namespace = options.namespace ?? context.namespace;
-  const name = stagesIn(manifests, targets).pop() ?? stageAt(targets, context, namespaceIn(manifests) ?? namespace);
-  const stage = name === undefined ? undefined : new ProjectStage(name, targets, invocation, false);
-  checkManifests({ stage, context, namespace }, manifests);
-  if (stage !== undefined) {
-    checkCluster(stage, context);
-  }
+  const addressed = namespaceIn(manifests) ?? namespace;
+  const names = [...targets.all].filter(([, target]) => target.namespace === addressed).map(([name]) => name);
+  const ofFolder = stagesIn(manifests, targets).pop();
+  const stages = (ofFolder ? [ofFolder] : names).map((name) => new ProjectStage(name, targets, invocation, false));
   kubectl.use(context.name);
   warn(`using ${describeContext(context)}`);
-  return { stage, context, namespace };
-}
-
-/** Stages on several clusters can have namespaces of one name. */
-function stageAt(targets: Targets, { server }: Context, namespace: string): string | undefined {
-  const stages = [...targets.all].filter(([, target]) => target.namespace === namespace);
-  return (stages.find(([, { servers }]) => servers.includes(server)) ?? stages[0])?.[0];
+  if (stages.length === 0) {
+    return { context, namespace };
+  }
+  // stages on several clusters can have namespaces of one name
+  const found = await identified(kubectl, context, addressed);
+  return { stage: stages.find((stage) => stage.target && isOf(stage, found)) ?? stages[0], context: found, namespace };
 }
 
 function namespaceIn(manifests: Manifests[]): string | undefined {
   return mainNamespaceOf(manifests.flatMap(({ objects }) => objects));
 }
 
-async function confirmTarget(stage: ProjectStage, { context }: Place, { options, confirm }: Invocation): Promise<void> {
-  const question = `${stage.name} has no cluster yet. Is it ${describeContext(context!)}?`;
+async function confirmTarget(stage: ProjectStage, context: Context, { options, confirm }: Invocation): Promise<void> {
+  const question = `${stage.name} has no cluster yet. Is it ${describeContext(context)}?`;
   if (options.context === undefined && !await confirm?.(question, new AbortController().signal)) {
-    const solution = context!.name === undefined
-      ? `run ${stage.command('target', ...flagsOf(context!))}` : 'name its context once, with --context NAME';
+    const solution = context.name === undefined
+      ? `run ${stage.command('target', ...flagsOf(context))}` : 'name its context once, with --context NAME';
     throw new InputError(`${stage.name} has no cluster yet, and nothing was changed: ${solution}`);
   }
 }

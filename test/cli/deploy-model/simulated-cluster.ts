@@ -24,6 +24,10 @@ export class SimulatedCluster {
   public readonly objects = new Map<string, KubeObject>();
   /** That of each container. */
   public log = 'starting with password=hunter2\n';
+  /** What tells its namespaces from those of another cluster. */
+  public identity = 'a cluster';
+  /** The namespaces that the account may not read. */
+  public hidden: string[] = [];
   private readonly resources = [...RESOURCES];
   private readonly starts = new Map<string, Start>();
   private writes = 0;
@@ -64,6 +68,7 @@ export class SimulatedCluster {
       case 'logs':
         return result(this.log);
       case 'get': {
+        if (words[0] === 'namespaces') return result({ items: words.slice(1).flatMap((name) => this.namespace(name)) });
         const flag = args.find((word) => word.startsWith('--namespace='))!;
         const items = words.length > 0 ? this.list(words[0], flag)
           : given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []);
@@ -78,12 +83,33 @@ export class SimulatedCluster {
       case 'label':
         given.forEach((one) => this.label(this.objects.get(idOf(one))!, words));
         return result('');
+      case 'patch': {
+        const object = this.named(words[0].replace('.apps', ''), args)!;
+        const { annotations } = JSON.parse(args.at(-1)!.replace('--patch=', '')).spec.template.metadata;
+        const template = { ...object.spec.template, metadata: { ...object.spec.template.metadata, annotations } };
+        return result(this.write({ ...object, spec: { ...object.spec, template } }, false));
+      }
       case 'delete':
+        given.push(...words[0] === 'secret' ? [this.named(`Secret/${words[1]}`, args)!] : []);
         given.filter(() => !isDry).forEach((one) => this.objects.delete(idOf(one)));
         return result('');
       default:
         throw new Error(`the model has no kubectl ${verb}`);
     }
+  }
+
+  private named(reference: string, args: string[]): KubeObject | undefined {
+    const namespace = args.find((word) => word.startsWith('--namespace='))!.split('=')[1];
+    return this.objects.get(reference.replace('/', `/${namespace}/`));
+  }
+
+  /** A namespace exists while it has an object. */
+  private namespace(name: string): KubeObject[] {
+    const exists = name === 'kube-system'
+      || [...this.objects.values()].some(({ metadata }) => metadata.namespace === name);
+    const uid = `${name} of ${this.identity}`;
+    return exists && !this.hidden.includes(name)
+      ? [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name, uid } }] : [];
   }
 
   private apply(manifest: KubeObject, isDry: boolean): KubeObject {

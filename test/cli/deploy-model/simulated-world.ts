@@ -26,8 +26,13 @@ export class SimulatedWorld implements World {
   private isKilled = false;
   private now = 1e12;
 
-  public async deploy(args: string[], faults: Pick<Step, 'kill' | 'losesRead'> = {}): Promise<Outcome> {
+  /** Sets the faults of the next command. */
+  public begin(faults: Pick<Step, 'kill' | 'losesRead'> = {}): void {
     Object.assign(this, { faults, calls: [], isKilled: false });
+  }
+
+  public async deploy(args: string[], faults: Pick<Step, 'kill' | 'losesRead'> = {}): Promise<Outcome> {
+    this.begin(faults);
     const lines: string[] = [];
     const print = (line: string) => this.isKilled || lines.push(line);
     const terminal = { print, warn: print, confirm: this.confirm };

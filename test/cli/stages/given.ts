@@ -16,7 +16,8 @@ export const [LIVE, LAPTOP, SPARE] = ['https://live.invalid', 'https://127.0.0.1
 export let contexts: { [name: string]: string };
 export let current: string;
 let worlds: Map<string, SimulatedWorld>;
-/** The addresses that the last command has contacted. */
+let tunnels: Map<string, string>;
+/** The addresses that the last command has sent more than the question for their identity. */
 export let contacted: Set<string>;
 
 export function kubeconfig(now: string, all = contexts): void {
@@ -24,14 +25,23 @@ export function kubeconfig(now: string, all = contexts): void {
 }
 
 export function worldAt(server: string): SimulatedWorld {
-  return worlds.get(server) ?? worlds.set(server, new SimulatedWorld()).get(server)!;
+  if (!worlds.has(server)) {
+    worlds.set(server, new SimulatedWorld()).get(server)!.cluster.identity = server;
+  }
+  return worlds.get(server)!;
+}
+
+/** Lets a context lead to the cluster at another address than its own. */
+export function tunnel(context: string, server: string): void {
+  tunnels.set(context, server);
 }
 
 function mockKubectl(args: string[], input?: string) {
   const name = args.find((word) => word.startsWith('--context='))?.slice('--context='.length) ?? current;
   if (!args.includes('config')) {
-    contacted.add(contexts[name]);
-    return worldAt(contexts[name]).call(args, input);
+    const server = tunnels.get(name) ?? contexts[name];
+    if (!args.includes('kube-system')) contacted.add(server);
+    return worldAt(server).call(args, input);
   }
   const names = args.includes('--minify') ? [name] : Object.keys(contexts);
   const stdout = JSON.stringify({
@@ -129,7 +139,7 @@ export async function cli(argv: string[], terminal = {}, variables = {}) {
 
 export let project: Project;
 beforeEach(() => {
-  worlds = new Map();
+  [worlds, tunnels] = [new Map(), new Map()];
   kubeconfig('laptop', { laptop: LAPTOP, live: LIVE, spare: SPARE });
   project = new Project();
 });

@@ -17,6 +17,8 @@ test('the script of a stage passes its name and project from any folder, and nee
   const type = (stage: string) => spawnSync(join(folder, 'bin', stage), ['run', 'a b'], { cwd: '/', encoding: 'utf8' });
 
   expect(type('production')).toMatchObject({ status: 2, stderr: expect.stringContaining('run npm install') });
+  executable(join(folder, '../node_modules/.bin/cdk8s-patterns'), 'exit 6');
+  expect(type('production').status).toBe(6);
   executable(join(folder, 'node_modules/.bin/cdk8s-patterns'), 'printf "%s|" "$PWD" "$@"; exit 7');
   for (const stage of ['development', 'production', 'preview', 'staging']) {
     expect(type(stage)).toMatchObject({ status: 7, stdout: `/|--project|${folder}/bin/..|--stage|${stage}|run|a b|` });
@@ -37,7 +39,7 @@ test.each([
   });
   const before = process.env.KUBECTL ?? '';
   process.env.KUBECTL = executable(join(folder, 'kubectl'),
-    'cd "$(dirname "$0")"; [ "$1" != config ] || exec cat config; echo "$@" > call; exit 7');
+    'cd "$(dirname "$0")"; [ "$1" != config ] || exec cat config; [ "$2" != get ] || exit 0; echo "$@" > call; exit 7');
   const { code } = await invoke('--project', folder, '--stage', 'production', 'kubectl', ...line.split(' '));
   process.env.KUBECTL = before;
 

@@ -1,10 +1,11 @@
 import { rmSync } from 'fs';
 import { join } from 'path';
-import { LAPTOP, LIVE, SPARE, cli, contacted, kubeconfig, program, project, running } from './given';
+import { LAPTOP, LIVE, SPARE, cli, contacted, kubeconfig, program, project, running, tunnel } from './given';
 import { confirmEmptying } from '../../../lib/cli/cluster';
 
 const targets = () => project.json('stage-targets.json');
-const PRODUCTION = { production: { namespace: 'shop-production', servers: [LIVE] } };
+const identity = { clusterId: `kube-system of ${LIVE}`, namespaceId: `shop-production of ${LIVE}` };
+const PRODUCTION = { production: { namespace: 'shop-production', servers: [LIVE], ...identity } };
 
 describe('the first command that writes', () => {
   test.each([[{}], [{ confirm: async () => false }]])('needs --context or a yes', async (terminal) => {
@@ -15,6 +16,7 @@ describe('the first command that writes', () => {
 
   test('records the cluster of --context, without its credentials', async () => {
     kubeconfig('laptop', { laptop: LAPTOP, live: 'https://me:hidden@live.invalid:443/' });
+    tunnel('live', LIVE);
     await project.expect('production deploy --context live', 0, /commit that file.*Deployed\./s);
 
     expect(targets()).toEqual(PRODUCTION);
@@ -55,37 +57,14 @@ describe('a recorded stage', () => {
     ['production kubectl get pods -nother', 'leave out --namespace'],
     ['production kubectl get pods --server=https://spare.invalid', 'the context gives the cluster'],
     ['production status -n other', 'runs in the namespace shop-production'],
+    ['NAMESPACE= preview kubectl delete pods --all --context live', 'the variable NAMESPACE must have a value'],
+    ['IMAGE= production deploy', 'the variable IMAGE must have a value'],
     ['development deploy --context live', 'is the cluster of production'],
     ['NAMESPACE=shop-production preview deploy --context live', 'is that of production'],
   ])('refuses %s', async (line, message) => {
     await project.expect(line, 2, message);
 
     expect([contacted.size, targets()]).toEqual([0, PRODUCTION]);
-  });
-
-  test('warns of several contexts with its address, until one is chosen', async () => {
-    kubeconfig('other', { other: LIVE, live: LIVE });
-    await project.expect('production status', 0, 'live and other have the same address');
-
-    await project.expect('production target --add --context live');
-
-    const { output } = await project.type('production status');
-    expect([/context '(\w+)'/.exec(output)![1], /warning/.test(output), targets()])
-      .toEqual(['live', false, PRODUCTION]);
-  });
-
-  test('warns a clone that lacks the commit that runs', async () => {
-    expect((await project.type('production deploy')).output).not.toContain('this checkout lacks');
-    project.commit(program(3));
-    await project.expect('production deploy');
-    project.git('checkout', 'HEAD^', '--', 'main.ts');
-    project.git('reset', '--soft', 'HEAD^');
-    await project.expect('production deploy', 0, 'this checkout lacks');
-    rmSync(join(project.folder, '.git'), { recursive: true });
-    project.git('init');
-    project.commit(program(2));
-
-    await project.expect('production deploy', 0, 'came from a commit that this checkout lacks');
   });
 
   test('refuses a kubeconfig without its address', async () => {
@@ -121,7 +100,8 @@ describe('a recorded stage', () => {
   });
 
   test('moves to a new cluster with one command, and forgets the old one', async () => {
-    await project.expect('production target --context spare', 0, `runs on ${SPARE}, in`);
+    await project.expect('production target --context spare', 0,
+      new RegExp(`no longer runs on ${LIVE}.*runs on ${SPARE}, in`, 's'));
     await project.expect('production deploy');
 
     expect([...contacted]).toEqual([SPARE]);
@@ -129,12 +109,14 @@ describe('a recorded stage', () => {
   });
 
   test('takes a further address, also that of a pod', async () => {
+    tunnel('spare', LIVE);
     await project.expect('production target --add --context spare');
     kubeconfig('', {});
+    tunnel('', LIVE);
     const pod = { KUBERNETES_SERVICE_HOST: 'api.invalid', POD_NAMESPACE: 'ci' };
     const type = (...words: string[]) => cli(['--project', project.folder, '--stage=production', ...words], {}, pod);
 
-    expect((await type('deploy')).output).toMatch(/If this pod is in that cluster, run \S+production target --add$/);
+    expect((await type('deploy')).output).toContain('Up to date');
     await type('target', '--add');
     expect(targets().production.servers).toEqual([LIVE, SPARE, 'https://api.invalid']);
   });
@@ -162,17 +144,17 @@ describe('a recorded stage', () => {
     await project.expect('preview deploy -n pr-2');
 
     expect([running('pr-1'), running('pr-2')]).toEqual(Array(2).fill('acme/api:1 hello'));
-    expect(targets().preview).toEqual({ servers: [LIVE] });
+    expect(targets().preview).toEqual({ servers: [LIVE], clusterId: identity.clusterId });
   });
 });
 
-test('two stages in one deploy are refused, and get a warning in a project without targets', async () => {
+test('two stages in one deploy are refused, also in a project without targets', async () => {
   ['development', 'production'].forEach((stage) => project.synth(stage));
   const deploy = () => cli(['deploy', join(project.folder, 'dist')]);
 
   expect(await deploy()).toEqual({ code: 2, output: expect.stringContaining('got development and production') });
   rmSync(join(project.folder, 'stage-targets.json'));
-  expect(await deploy()).toEqual({ code: 0, output: expect.stringContaining('warning: the stages development and') });
+  expect(await deploy()).toEqual({ code: 2, output: expect.stringMatching(/development and.*--allow several-stages$/) });
 });
 
 test.each(['<<<<<<<', '[]', '{"production": {"servers": []}}'])('the targets %s stop each command', async (content) => {
@@ -195,7 +177,6 @@ test.each<[string | undefined, object, string | undefined, string | RegExp]>([
   ['production', {}, 'production', /^$/],
   ['production', { confirm: 'production' }, undefined, /^$/],
   ['development', {}, undefined, /^$/],
-  [undefined, {}, undefined, /^warning: .* in the namespace shop/],
 ])('emptying a database of %s, with %j and the answer %s', async (name, options, answer, outcome) => {
   const lines: string[] = [];
   const invocation: any = { options, warn: (line: string) => lines.push(line), ask: answer && (async () => answer) };

@@ -1,6 +1,8 @@
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import type { Session } from '../session';
+import { identified } from './identity';
+import { recordIdentity } from './recording';
 
 /** The API server learns of a new binding through its own watch. */
 const BINDING = { seconds: 30, pollMs: 200 };
@@ -9,7 +11,8 @@ const BINDING = { seconds: 30, pollMs: 200 };
  * Creates the namespace of a stage if it is missing, as its manifests declare it. An account that may create it, but
  * has no rights in it, also gets the manifests' bindings of ClusterRoles. That is how CI begins a preview.
  */
-export async function ensureNamespace({ kubectl, cluster, namespace, stage, warn }: Session): Promise<void> {
+export async function ensureNamespace(session: Session): Promise<void> {
+  const { kubectl, cluster, namespace, stage, warn } = session;
   const hasRights = async (): Promise<boolean> =>
     (await kubectl.attempt(['auth', 'can-i', 'list', 'pods', `--namespace=${namespace}`])).stdout.trim() === 'yes';
   const bare = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
@@ -33,9 +36,18 @@ export async function ensureNamespace({ kubectl, cluster, namespace, stage, warn
   }
   if (isMissing) {
     warn(`created the namespace ${namespace}`);
+    await recordNamespace(session);
   }
   if (bindings.length > 0) {
     await new Waiting(BINDING.pollMs).until('its rights', BINDING.seconds, hasRights).catch(() => Promise.reject(
       new InputError(`the RoleBindings of ${stage.name} give this account no rights in ${namespace}: add it to one`)));
+  }
+}
+
+/** Records the identity of a stage's namespace that didn't exist when the session began. */
+export async function recordNamespace({ kubectl, context, stage }: Session): Promise<void> {
+  const namespace = stage?.target?.namespace;
+  if (namespace !== undefined && context!.namespaceId === undefined) {
+    recordIdentity(stage!, await identified(kubectl, context!, namespace));
   }
 }

@@ -1,39 +1,70 @@
 import { InputError } from '../../terminal';
 import { Context, describeContext } from '../contexts';
+import type { Kubectl } from '../kubectl';
+import { Identified, identified, isSame } from './identity';
 import type { ProjectStage } from './project-stage';
-import { DEVELOPMENT, PERSONAL_FILE, PREVIEW, Target, fileOf } from './targets';
+import { DEVELOPMENT, Target } from './targets';
 
 const LOOPBACK = /^https?:\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])(:\d+)?$/;
 
 /**
- * Returns a context with the stage's address. It prefers the chosen one, the current one, then one with its namespace.
+ * Returns the context that leads to the cluster of a stage, or else the likeliest one, which `checkCluster` judges.
+ * It asks the chosen context, those with the stage's address, and the current one.
  */
-export function contextOf(stage: ProjectStage, target: Target, contexts: Context[]): Context {
-  const matching = contexts.filter((context) => isOf(target, context));
-  const found = matching.find(({ name }) => name !== undefined && name === stage.targets.contextOf(stage.name))
-    ?? matching.find(({ isCurrent }) => isCurrent)
-    ?? matching.find(({ namespace }) => namespace === target.namespace) ?? matching[0];
+export async function contextOf(
+  stage: ProjectStage, kubectl: Kubectl, contexts: Context[], namespace: string,
+): Promise<Identified> {
+  const target = stage.target!;
+  const hasIdentity = isSame(target, target) === true;
+  const matching = contexts.filter((context) => hasAddress(target, context));
+  const possible = hasIdentity ? contexts : matching;
+  const candidates = new Set([
+    ...possible.filter(({ name }) => name !== undefined && name === stage.targets.contextOf(stage.name)),
+    ...matching.filter(({ isCurrent }) => isCurrent),
+    ...matching.filter((context) => context.namespace === namespace),
+    ...matching,
+    ...possible.filter(({ isCurrent }) => isCurrent),
+  ]);
+  const [others, errors]: [Identified[], Error[]] = [[], []];
+  for (const candidate of candidates) {
+    const context = await identified(kubectl, candidate, namespace).catch((error: Error) => error);
+    if (context instanceof Error) {
+      errors.push(...matching.includes(candidate) ? [context] : []);
+    } else if (isSame(target, context) ?? (!hasIdentity && isOf(stage, context))) {
+      return context;
+    } else {
+      others.push(context);
+    }
+  }
+  const found = others.find((context) => isOf(stage, context))
+    ?? others.find((context) => errors.length === 0 && hasAddress(target, context));
   if (found === undefined) {
-    throw new InputError(`${stage.name} runs on ${target.servers.join(' or ')}, and your kubeconfig has no context `
-      + `with that address: add one, or set KUBECONFIG. ${wayToAccept(stage, contexts.find(({ name }) => !name))}`);
+    throw errors[0] ?? new InputError(`${stage.name} runs on ${target.servers.join(' or ')}, and your kubeconfig has `
+      + 'no context with that address: add one, or set KUBECONFIG. '
+      + wayToAccept(stage, contexts.find(({ name }) => !name)));
   }
   return found;
 }
 
-/** Returns a warning if the user has never chosen among several contexts with the address of a stage. */
-export function doubtAbout(stage: ProjectStage, { name, twins = [] }: Context): string[] {
-  return twins.length === 0 || stage.targets.contextOf(stage.name) === name ? []
-    : [`warning: ${twins.join(', ')} and ${name} have the same address: `
-      + `choose that of ${stage.name} with ${stage.command('target', '--add', '--context', 'NAME')}`];
+/** Returns the doubt if nothing but the user's choice can tell several contexts with the stage's address apart. */
+export function doubtAbout(stage: ProjectStage, context: Identified): string | undefined {
+  const { name, twins = [] } = context;
+  const isClear = stage.target === undefined || isSame(stage.target, context) === true || twins.length === 0
+    || stage.targets.contextOf(stage.name) === name;
+  return isClear ? undefined : `${twins.join(', ')} and ${name} have the same address: `
+    + `choose that of ${stage.name} with ${stage.command('target', '--add', '--context', 'NAME')}`;
 }
 
 /** Throws unless a context has the cluster of a stage. */
-export function checkCluster(stage: ProjectStage, context: Context): void {
+export function checkCluster(stage: ProjectStage, context: Identified): void {
   const { name, target } = stage;
-  if (target !== undefined && !isOf(target, context)) {
-    const solution = stage.isNamed ? 'leave out --context' : `use ${stage.command()}, which finds the context`;
-    throw new InputError(`${name} runs on ${target.servers.join(' or ')}, not in ${describeContext(context)}: `
-      + `${solution}. ${wayToAccept(stage, context)}`);
+  if (target !== undefined && !isOf(stage, context)) {
+    const solution = stage.isNamed ? 'name its context with --context, or leave that out'
+      : `use ${stage.command()}, which finds the context`;
+    const problem = hasAddress(target, context)
+      ? `${describeContext(context)} has the address of ${name}, but another cluster, or a lost namespace`
+      : `${name} runs on ${target.servers.join(' or ')}, not in ${describeContext(context)}`;
+    throw new InputError(`${problem}: ${solution}. ${wayToAccept(stage, context)}`);
   }
   const [other] = name === DEVELOPMENT && !target?.sharesCluster ? neighboursOf(stage, context) : [];
   if (other !== undefined) {
@@ -44,7 +75,7 @@ export function checkCluster(stage: ProjectStage, context: Context): void {
 }
 
 /** Throws unless a namespace is that of a stage. */
-export function checkNamespace(stage: ProjectStage, context: Context, namespace: string): void {
+export function checkNamespace(stage: ProjectStage, context: Identified, namespace: string): void {
   const recorded = stage.target?.namespace ?? namespace;
   if (recorded !== namespace) {
     throw new InputError(`${stage.name} runs in the namespace ${recorded}, got '${namespace}': use that one. `
@@ -54,26 +85,11 @@ export function checkNamespace(stage: ProjectStage, context: Context, namespace:
 }
 
 /** Throws if another stage has the namespace. */
-export function checkVacancy(stage: ProjectStage, context: Context, namespace: string): void {
+export function checkVacancy(stage: ProjectStage, context: Identified, namespace: string): void {
   const [other] = neighboursOf(stage, context).find(([, target]) => target.namespace === namespace) ?? [];
   if (other !== undefined) {
     throw new InputError(`the namespace ${namespace} is that of ${other}: give ${stage.name} one of its own`);
   }
-}
-
-/** Records a target, and returns the line that says so. `known`: further addresses of the same cluster. */
-export function record(stage: ProjectStage, context: Context, namespace: string, known: string[] = []): string {
-  const { name, targets } = stage;
-  const sharesCluster = neighboursOf(stage, context).length > 0 || undefined;
-  targets.record(name, {
-    namespace: name === PREVIEW ? undefined : namespace,
-    servers: [...new Set([...known, context.server])],
-    ...name === DEVELOPMENT && { context: context.name, sharesCluster },
-  });
-  if (name !== DEVELOPMENT && context.twins?.length) {
-    targets.record(name, { servers: [context.server], context: context.name }, PERSONAL_FILE);
-  }
-  return `recorded the target of ${name} in ${fileOf(name)}: ${name === DEVELOPMENT ? 'don\'t ' : ''}commit that file`;
 }
 
 /** Returns the options of `target` that name a context. That of a pod has no name. */
@@ -81,20 +97,31 @@ export function flagsOf({ name }: Context): string[] {
   return name === undefined ? ['--add'] : ['--context', name];
 }
 
-function isOf(target: Target, { name, server }: Context): boolean {
+/**
+ * Whether a context has the cluster of a stage. Without identities to compare, the address decides: in a target of
+ * the format 3082c263, and for an account that may not read its namespace. The namespace must not be missing then.
+ */
+export function isOf({ name, target }: ProjectStage, context: Identified): boolean {
+  const isMissing = name !== DEVELOPMENT && target!.namespace !== undefined
+    && context.clusterId !== undefined && context.namespaceId === undefined;
+  return isSame(target!, context) ?? (hasAddress(target!, context) && !isMissing);
+}
+
+/** Returns the team's other stages on the cluster of a context. */
+export function neighboursOf({ name, targets }: ProjectStage, context: Identified): [string, Target][] {
+  const isNeighbour = ({ clusterId, namespaceId, servers }: Target): boolean =>
+    isSame({ namespaceId }, context) === true || (isSame({ clusterId }, context) ?? servers.includes(context.server));
+  return [...targets.all].filter(([other, target]) => ![name, DEVELOPMENT].includes(other) && isNeighbour(target));
+}
+
+function hasAddress(target: Target, { name, server }: Context): boolean {
   const isRecreated = name !== undefined && name === target.context && !target.sharesCluster
     && [server, ...target.servers].every((address) => LOOPBACK.test(address));
   return target.servers.includes(server) || isRecreated;
 }
 
-/** Returns the team's other stages on the cluster of a context. */
-function neighboursOf({ name, targets }: ProjectStage, { server }: Context): [string, Target][] {
-  return [...targets.all].filter(([other, { servers }]) =>
-    ![name, DEVELOPMENT].includes(other) && servers.includes(server));
-}
-
 function wayToAccept(stage: ProjectStage, context?: Context): string {
   const command = stage.command('target', ...context ? flagsOf(context) : ['--context', 'NAME']);
   return context && context.name === undefined ? `If this pod is in that cluster, run ${command}`
-    : `If the stage has a new cluster, run ${command}, with --add for a further address of the same one`;
+    : `If that is where the stage runs now, run ${command}`;
 }

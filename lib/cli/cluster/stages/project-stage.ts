@@ -81,6 +81,12 @@ export class ProjectStage {
     return mainNamespaceOf((await this.result(this.started(this.variables))).manifests.objects);
   }
 
+  /** Shows each line once. */
+  public show(lines: string[]): void {
+    lines.filter((line) => !this.shown.has(line)).forEach((line) => this.invocation.warn(line));
+    lines.forEach((line) => this.shown.add(line));
+  }
+
   private started(variables: Variables, folder = this.targets.folder): Promise<Synthesis> {
     const key = JSON.stringify([variables, folder]);
     const synthesis = this.syntheses.get(key) ?? synthesize(folder, this.name, variables, this.path);
@@ -93,11 +99,6 @@ export class ProjectStage {
       this.show(error instanceof SynthesisError ? error.output : []);
       throw error;
     });
-  }
-
-  private show(lines: string[]): void {
-    lines.filter((line) => !this.shown.has(line)).forEach((line) => this.invocation.warn(line));
-    lines.forEach((line) => this.shown.add(line));
   }
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'fs';
 import { tmpdir } from 'os';
-import { delimiter, join, relative } from 'path';
+import { delimiter, dirname, join, relative } from 'path';
 import { Manifests, localFiles, parseManifests } from '../../manifests';
 import { runScript } from '../../system';
 import { InputError } from '../../terminal';
@@ -25,8 +25,12 @@ export class SynthesisError extends InputError {
   }
 }
 
-/** Returns those of VARIABLES that are set. */
+/** Returns those of VARIABLES that are set. An empty one is the result of a failed step, and no wish for a default. */
 export function variablesIn(all: { readonly [name: string]: string | undefined }): Variables {
+  const empty = VARIABLES.find((name) => all[name]?.trim() === '');
+  if (empty !== undefined) {
+    throw new InputError(`the variable ${empty} must have a value, got '${all[empty]}': set it, or unset it`);
+  }
   return Object.fromEntries(VARIABLES.filter((name) => all[name] !== undefined).map((name) => [name, all[name]]));
 }
 
@@ -46,7 +50,7 @@ export async function synthesize(
     ...Object.fromEntries(VARIABLES.map((name) => [name, variables[name]])),
     STAGE: stage,
     CDK8S_OUTDIR: outdir,
-    [search]: [join(folder, 'node_modules', '.bin'), process.env[search]].join(delimiter),
+    [search]: [...programFolders(folder), process.env[search]].join(delimiter),
   };
   try {
     const { code, output } = await runScript(script, folder, env);
@@ -65,6 +69,11 @@ export async function synthesize(
   } finally {
     rmSync(outdir, { recursive: true, force: true });
   }
+}
+
+/** Those in which `npm run` looks. A workspace has its packages further up. */
+function programFolders(folder: string): string[] {
+  return [join(folder, 'node_modules', '.bin'), ...dirname(folder) === folder ? [] : programFolders(dirname(folder))];
 }
 
 function scriptIn(folder: string): string {

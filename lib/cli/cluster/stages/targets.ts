@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'fs';
 import { dirname, join, resolve } from 'path';
 import { isMap } from '../../../analysis/objects';
 import { InputError } from '../../terminal';
+import type { Identity } from './identity';
 
 /** The file that a team commits. */
 export const TARGETS_FILE = 'stage-targets.json';
@@ -12,8 +13,8 @@ export const DEVELOPMENT = 'development';
 /** The stage that has a namespace for each pull request. */
 export const PREVIEW = 'preview';
 
-/** Where a stage runs. */
-export interface Target {
+/** Where a stage runs. The format 3082c263 has no identity. */
+export interface Target extends Identity {
   /** It is missing for previews. */
   readonly namespace?: string;
   /** The addresses of one cluster's API server. Colleagues have other names for its context. */
@@ -62,7 +63,8 @@ export class Targets {
     const path = join(this.folder, file);
     const targets = existsSync(path) ? parsed(readFileSync(path, 'utf8')) : {};
     if (!isMap(targets) || !Object.values(targets).every(isTarget)) {
-      throw new InputError(`${path} must be JSON with a list of servers for each stage: correct it, or restore it`);
+      throw new InputError(`${path} must be JSON with a list of servers for each stage, and no empty name: `
+        + 'correct it, or restore it');
     }
     return targets as { [stage: string]: Target };
   }
@@ -81,7 +83,7 @@ function parsed(text: string): unknown {
 }
 
 function isTarget(value: unknown): boolean {
-  const { servers, namespace = '' } = Object(value);
-  return Array.isArray(servers) && servers.length > 0
-    && [namespace, ...servers].every((one) => typeof one === 'string');
+  const { servers, namespace, clusterId, namespaceId } = Object(value);
+  return Array.isArray(servers) && servers.length > 0 && [namespace, clusterId, namespaceId, ...servers]
+    .every((one) => one === undefined || (typeof one === 'string' && one !== ''));
 }

@@ -1,5 +1,6 @@
 import {
-  CLUSTER_OPTIONS, ClusterReader, DEVELOPMENT, Kubectl, ProjectStage, checkVacancy, contextCalled, contextsOf, record,
+  CLUSTER_OPTIONS, DEVELOPMENT, Kubectl, ProjectStage, checkVacancy, choose, contextCalled, contextsOf, describeContext,
+  identified, isSame, record, recordIdentity,
 } from '../../cluster';
 import { Command, ExitCode, InputError, Invocation, forTerminal } from '../../terminal';
 
@@ -33,16 +34,30 @@ export const command: Command = {
 /** A session would refuse the new cluster. */
 async function accept(stage: ProjectStage, { options, warn }: Invocation): Promise<void> {
   const [kubectl, before] = [new Kubectl(options, warn), stage.target];
-  const context = contextCalled(options.context, await contextsOf(kubectl));
-  if (options.add && options.context === undefined && context.name !== undefined) {
+  const named = contextCalled(options.context, await contextsOf(kubectl));
+  if (options.add && options.context === undefined && named.name !== undefined) {
     throw new InputError('--add needs --context, except in a pod: name the context with the further address');
   }
   const namespace = (options.add && before?.namespace)
-    || (await stage.declaredNamespace() ?? before?.namespace ?? context.namespace);
+    || (await stage.declaredNamespace() ?? before?.namespace ?? named.namespace);
+  const context = await identified(kubectl, named, namespace);
+  const isKnown = before && isSame(before, context);
   checkVacancy(stage, context, namespace);
-  kubectl.use(context.name);
-  await ClusterReader.open(kubectl);
-  warn(record(stage, context, namespace, options.add ? before?.servers : []));
+  if (options.add && isKnown === false) {
+    throw new InputError(`${describeContext(context)} is another cluster than that of ${stage.name}, or has lost its `
+      + 'namespace: to move the stage there, use --context without --add');
+  }
+  if (isKnown && !options.add && namespace === (before.namespace ?? namespace)) {
+    recordIdentity(stage, context);
+    choose(stage, context);
+    warn(`${describeContext(context)} has the cluster of ${stage.name}, and this checkout now uses it`);
+    return;
+  }
+  const dropped = options.add ? [] : before?.servers.filter((server) => server !== context.server) ?? [];
+  record(stage, context, namespace, options.add ? before : undefined);
+  if (dropped.length > 0) {
+    warn(`${stage.name} no longer runs on ${dropped.join(' or ')}. Nothing was deleted there`);
+  }
   if (stage.name === DEVELOPMENT && stage.target!.sharesCluster) {
     warn(`warning: ${DEVELOPMENT} shares this cluster with another stage`);
   }

@@ -1,40 +1,80 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'fs';
+import { existsSync, mkdtempSync, rmSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
-import { run, runScript } from '../system';
+import { run } from '../system';
 import { InputError, Terminal } from '../terminal';
 import { git, hasCommit, isCommitName } from './git';
+import { changedLockFile, install, linkInstalled } from './packages';
 
-/** The files that decide what is in `node_modules`. */
-const LOCK_FILES = ['package-lock.json', 'npm-shrinkwrap.json', 'yarn.lock', 'pnpm-lock.yaml'];
 const GIT_SECONDS = 600;
+/** An entry of `git ls-tree -z` with the commit and the path of a submodule. */
+const SUBMODULE = /(?<=^|\0)160000 commit (\w+)\t([^\0]+)/g;
 
-/** Runs `work` in a temporary copy of a project at a commit, with its dependencies. The index stays as it is. */
+/** What to do in a copy of a project. */
+export interface Visit<T> {
+  run(folder: string): Promise<T>;
+  /** Whether a result is known to be right. The installed packages are then tried first, which needs no registry. */
+  isRight?(result: T): boolean;
+}
+
+/** Runs a visit in a temporary copy of a project at a commit, with its dependencies. The index stays as it is. */
 export async function withCheckout<T>(
-  project: string, commit: string, warn: Terminal['warn'], work: (folder: string) => Promise<T>,
+  project: string, commit: string, warn: Terminal['warn'], visit: Visit<T>,
 ): Promise<T> {
   const root = git(project, 'rev-parse', '--show-toplevel');
   if (root === undefined) {
     throw new InputError(`${project} is in no git repository: run the command in a clone of the project`);
   }
-  await fetchIfMissing(root, commit, warn);
+  const prefix = git(project, 'rev-parse', '--show-prefix')!;
   const temporary = mkdtempSync(join(tmpdir(), 'checkout-'));
-  try {
-    const [tree, env] = [join(temporary, 'tree'), { ...process.env, GIT_INDEX_FILE: join(temporary, 'index') }];
-    for (const args of [['read-tree', commit], ['checkout-index', '--all', `--prefix=${tree}/`]]) {
-      const { code, stderr } = await run('git', ['-C', root, ...args], { env, seconds: GIT_SECONDS });
-      if (code !== 0) {
-        throw new InputError(`git can't check out ${commit}: ${stderr.trim()}`);
-      }
-    }
-    const folder = join(tree, git(project, 'rev-parse', '--show-prefix')!);
-    if (!existsSync(join(folder, 'package.json'))) {
+  const copy = async (name: string): Promise<string> => {
+    const tree = join(temporary, name);
+    await checkOut(root, commit, tree, join(temporary, 'index'), warn);
+    if (!existsSync(join(tree, prefix, 'package.json'))) {
       throw new InputError(`the commit ${commit} doesn't have the project: name one that does with --revision`);
     }
-    await install(project, folder, warn);
-    return await work(folder);
+    return tree;
+  };
+  try {
+    const linked = await copy('linked');
+    const changed = changedLockFile(root, linked, prefix);
+    linkInstalled(root, linked, prefix);
+    if (changed === undefined) {
+      return await visit.run(join(linked, prefix));
+    }
+    // the program of then may fail with the packages of now
+    const result = visit.isRight && await visit.run(join(linked, prefix)).catch(() => undefined);
+    if (result !== undefined && visit.isRight!(result)) {
+      return result;
+    }
+    // an installation would empty the linked folders
+    const own = await copy('own');
+    await install(own, prefix, changed, warn);
+    return await visit.run(join(own, prefix));
   } finally {
     rmSync(temporary, { recursive: true, force: true });
+  }
+}
+
+/** Writes the files of a commit, with those of the submodules that this clone has. */
+async function checkOut(
+  root: string, commit: string, tree: string, index: string, warn: Terminal['warn'],
+): Promise<void> {
+  await fetchIfMissing(root, commit, warn);
+  const options = { env: { ...process.env, GIT_INDEX_FILE: index }, seconds: GIT_SECONDS };
+  const call = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await run('git', ['-C', root, ...args], options);
+    if (code !== 0) {
+      throw new InputError(`git can't check out ${commit}: ${stderr.trim()}`);
+    }
+    return stdout;
+  };
+  await call('read-tree', commit);
+  await call('checkout-index', '--all', `--prefix=${tree}/`);
+  for (const [, recorded, path] of (await call('ls-tree', '-r', '-d', '-z', commit)).matchAll(SUBMODULE)) {
+    if (existsSync(join(root, path, '.git'))) {
+      await checkOut(join(root, path), recorded, join(tree, path), index, warn);
+    }
   }
 }
 
@@ -50,23 +90,5 @@ async function fetchIfMissing(root: string, commit: string, warn: Terminal['warn
   if (!hasCommit(root, commit)) {
     throw new InputError(`this clone lacks the commit ${commit}, and can't fetch it (${stderr.trim().split('\n')[0]}): `
       + 'fetch or push it, or name a commit with the same program with --revision');
-  }
-}
-
-async function install(project: string, folder: string, warn: Terminal['warn']): Promise<void> {
-  const read = (from: string, file: string): string | undefined =>
-    existsSync(join(from, file)) ? readFileSync(join(from, file), 'utf8') : undefined;
-  const locks = LOCK_FILES.filter((file) => read(folder, file) !== undefined);
-  const changed = (locks.length > 0 ? locks : ['package.json'])
-    .find((file) => read(folder, file) !== read(project, file));
-  if (changed === undefined) {
-    symlinkSync(join(project, 'node_modules'), join(folder, 'node_modules'), 'junction');
-    return;
-  }
-  warn(`${changed} has changed since, so npm ci installs the dependencies of then in a temporary folder`);
-  const { code, output } = await runScript('npm ci --include=dev --no-audit --no-fund', folder);
-  if (code !== 0) {
-    output.forEach((line) => warn(line));
-    throw new InputError('npm ci has failed: check out that commit, install its dependencies, and deploy it');
   }
 }

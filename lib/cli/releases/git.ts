@@ -14,6 +14,11 @@ export function commitCalled(folder: string, revision: string): string | undefin
   return git(folder, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
 }
 
+/** Returns the time of the commit that is checked out, in seconds. */
+export function committedAt(folder: string): number | undefined {
+  return Number(git(folder, 'log', '-1', '--no-show-signature', '--format=%ct')) || undefined;
+}
+
 /** Whether a value of the history is the name of a commit, and the repository around a folder has that commit. */
 export function hasCommit(folder: string, commit = ''): boolean {
   return isCommitName(commit) && git(folder, 'cat-file', '-e', `${commit}^{commit}`) !== undefined;

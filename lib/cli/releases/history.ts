@@ -10,6 +10,8 @@ export type Result = 'deployed' | 'rolled back' | 'failed' | 'timed out' | 'stop
 /** Where the manifests of a deploy are from. */
 export interface Revision {
   readonly commit: string;
+  /** That of the commit, in seconds. */
+  readonly time?: number;
   /** Whether tracked files had changes that weren't committed. */
   readonly isModified?: boolean;
   /** Whether the manifests themselves are in the commit. */
@@ -33,11 +35,13 @@ export interface Deploy {
   /** Those of the synthesis, and the digest of its result, if the command has run it. */
   readonly variables?: Variables;
   readonly digest?: string;
+  /** For a rollback: the number of the deploy that it returns to. */
+  readonly goal?: number;
   readonly result: Result;
 }
 
 /** Where the manifests of a deploy are from, and how they can be made again. */
-export type Provenance = Pick<Deploy, 'sources' | 'revision' | 'variables' | 'digest'>;
+export type Provenance = Pick<Deploy, 'sources' | 'revision' | 'variables' | 'digest' | 'goal'>;
 
 /** A deploy with its number in a namespace, which counts from 1. */
 export interface NumberedDeploy extends Deploy {

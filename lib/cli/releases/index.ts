@@ -1,6 +1,7 @@
 export * from './cargo';
 export * from './checkout';
 export * from './git';
+export * from './harms';
 export * from './history';
 export * from './images';
 export * from './past-deploys';

@@ -4,10 +4,7 @@ import { commandFor, sessionIn } from '../cluster';
 import { InputError } from '../terminal';
 import type { Site } from './site';
 
-/**
- * Returns a finding for each declared Secret that lacks keys. Without a stage it is a warning, because such projects
- * may rely on a deploy that waits for its Secrets. A user without access to Secrets gets none.
- */
+/** Returns an error for each declared Secret that lacks keys. A user without access to Secrets gets none. */
 export async function missingSecrets({ manifests, writer, session }: Site): Promise<Finding[]> {
   const declared = declaredSecrets(manifests);
   const found = await writer.send(['get', '--ignore-not-found'], declared.map(({ secret }) => secret))
@@ -20,7 +17,6 @@ export async function missingSecrets({ manifests, writer, session }: Site): Prom
     const problem = live ? 'it lacks the declared' : 'it doesn\'t exist, and needs the';
     const message = `${problem} ${keys.length > 1 ? 'keys' : 'key'} ${keys.join(', ')}`;
     return keys.length === 0 ? [] : finding('reference-broken', secret, message, {
-      severity: session.stage === undefined ? 'warning' : 'error',
       solution: 'set each value, with --generate for a random one',
       commands: [commandFor(place, 'secrets', 'set', ...keys, ...name === 'settings' ? [] : ['--secret', name])],
     });

@@ -58,7 +58,7 @@ export function warningsOf({ source }: Site, inventory: Inventory, { strays }: P
 }
 
 /** Returns the namespaces of objects that differ from `--namespace`. */
-export function foreignNamespaces(manifests: KubeObject[], { namespace }: Options): string[] {
+function foreignNamespaces(manifests: KubeObject[], { namespace }: Options): string[] {
   const all = new Set<string>(manifests.flatMap(({ metadata }) => metadata.namespace ?? []));
   return namespace === undefined ? [] : [...all].filter((one) => one !== namespace);
 }

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'util';
 import { CHECK_PLACE, Session } from '../cluster';
 import { InputError, Invocation } from '../terminal';
-import { git, hasCommit } from './git';
 import type { NumberedDeploy } from './history';
 import { RecordStore } from './record-store';
 import { ClusterWriter } from './writer';
@@ -41,25 +40,30 @@ export function deployNumbered(number: number, history: NumberedDeploy[], namesp
   return found;
 }
 
-/** Returns the last success of the latest deploy's charts with another version than the one that they have now. */
+/**
+ * Returns the last success of the latest deploy's charts with another version than the one that they have now.
+ * After a rollback, it returns the goal of that one, so that a repetition never leads to the version that it has left.
+ */
 export function previousOf(history: NumberedDeploy[]): NumberedDeploy | undefined {
-  const { charts } = history[history.length - 1];
-  const [current, ...earlier] = history.filter((one) => isDeepStrictEqual(one.charts, charts))
-    .filter(({ result }) => result !== 'rolled back').reverse();
-  return earlier.find((one) => one.result === 'deployed' && (current.result !== 'deployed' || differ(one, current)));
+  const [current, ...earlier] = versionsIn(history).reverse();
+  return current?.goal !== undefined ? earlier.find(({ number }) => number === current.goal) ?? current
+    : earlier.find((one) => one.result === 'deployed' && (current.result !== 'deployed' || differ(one, current)));
 }
 
-/** Returns the last success if the checkout around a folder is behind its commit, as after a colleague's push. */
-export function missedDeploy(folder: string, history: NumberedDeploy[]): NumberedDeploy | undefined {
-  const last = history.filter(({ result }) => result === 'deployed').pop();
-  const commit = last?.revision?.commit;
-  if (commit === undefined || git(folder, 'rev-parse', '--is-shallow-repository') !== 'false') {
-    return undefined;
-  }
-  const isMissed = !hasCommit(folder, commit)
-    || (git(folder, 'merge-base', '--is-ancestor', 'HEAD', commit) !== undefined
-      && git(folder, 'rev-parse', 'HEAD') !== commit);
-  return isMissed ? last : undefined;
+/** If the latest deploy is a rollback, returns it with the deploys that it has taken back. */
+export function undoneIn(
+  history: NumberedDeploy[],
+): { rollback: NumberedDeploy; undone: NumberedDeploy[] } | undefined {
+  const versions = versionsIn(history);
+  const rollback = versions.at(-1);
+  return rollback?.goal === undefined ? undefined
+    : { rollback, undone: versions.filter(({ number, goal }) => number > rollback.goal! && goal === undefined) };
+}
+
+/** Returns the deploys of the latest one's charts that have left something in the cluster. */
+function versionsIn(history: NumberedDeploy[]): NumberedDeploy[] {
+  return history.filter(({ charts, result }) =>
+    isDeepStrictEqual(charts, history.at(-1)!.charts) && result !== 'rolled back');
 }
 
 function differ(a: NumberedDeploy, b: NumberedDeploy): boolean {

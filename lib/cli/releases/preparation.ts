@@ -3,12 +3,12 @@ import {
 } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
-import { resourceOf } from '../cluster';
+import { recordNamespace, resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';
 import { ExitCode, InputError, Invocation, secondsOf } from '../terminal';
 import { missingSecrets } from './missing-secrets';
-import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
+import { checkOwners, warningsOf } from './neighbours';
 import { Plan, planOf, planText, unchangedOf } from './plan';
 import { deployOf } from './provenance';
 import { Conflict, LOCK_SECONDS } from './record-store';
@@ -115,7 +115,7 @@ export class Preparation {
       return ExitCode.OK;
     }
     if (this.needsConfirmation(plan)) {
-      return this.ask(plan);
+      return this.ask();
     }
     this.signal.throwIfAborted();
     if (namespaces.length > 0) {
@@ -129,6 +129,7 @@ export class Preparation {
       ...store.records.filter((record) => !own.includes(record)).map((record) => withoutTaken(record, new ObjectSet(taken))),
       ...charts.map((chart, i) => recordBefore(chart, own[i], live, predicted)),
     ]);
+    await recordNamespace(this.site.session);
     return { plan, before };
   }
 
@@ -153,17 +154,15 @@ export class Preparation {
       .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
   }
 
-  private needsConfirmation({ prune, findings }: Plan): boolean {
+  /** It is no guard: only objects without data are pruned, and a harm is an error. */
+  private needsConfirmation({ prune }: Plan): boolean {
     const { options, confirm } = this.invocation;
-    const isFinal = findings.some(({ effect, allowed }) => ['data-loss', 'irreversible'].includes(effect) && !allowed);
-    const isAstray = foreignNamespaces(this.site.manifests, options).length > 0;
-    return confirm !== undefined && !options.yes && !this.shown.isConfirmed && (prune.length > 0 || isFinal || isAstray);
+    return confirm !== undefined && !options.yes && !this.shown.isConfirmed && prune.length > 0;
   }
 
   /** The cluster can change while the prompt is open, so a yes leads to a new plan. */
-  private async ask({ prune }: Plan): Promise<Approved | ExitCode> {
-    const question = prune.length > 0 ? 'Deploy, and delete the objects that are marked with -?' : 'Deploy despite these warnings?';
-    this.shown.isConfirmed = await this.invocation.confirm!(question, this.signal);
+  private async ask(): Promise<Approved | ExitCode> {
+    this.shown.isConfirmed = await this.invocation.confirm!('Deploy, and delete the objects that are marked with -?', this.signal);
     if (this.shown.isConfirmed) {
       return this.run();
     }

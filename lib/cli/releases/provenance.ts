@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'fs';
 import { dirname, resolve } from 'path';
 import { TARGETS_FILE } from '../cluster';
 import type { Invocation } from '../terminal';
-import { commitCalled, git } from './git';
+import { commitCalled, committedAt, git } from './git';
 import type { Deploy, Provenance, Revision } from './history';
 import { imagesIn } from './images';
 import type { Site } from './site';
@@ -63,5 +63,5 @@ export function checkedOut(folder: string, manifests?: string): Revision | undef
   // the first deploy records its target, which no manifest depends on
   const paths = [':/', `:(top,exclude)*${TARGETS_FILE}`];
   const changes = git(folder, 'status', '--porcelain', '--untracked-files=no', '--', ...paths);
-  return { commit, hasManifests, isModified: Boolean(changes) };
+  return { commit, time: committedAt(folder), hasManifests, isModified: Boolean(changes) };
 }

@@ -2,6 +2,7 @@ import { allowanceProblem } from '../../analysis/updates';
 import { Narrator } from '../progress';
 import { untilInterrupted } from '../system';
 import { Command, ExitCode, InputError, Invocation, secondsOf } from '../terminal';
+import { RELEASE_HARMS } from './harms';
 import { Preparation } from './preparation';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import { Rollout } from './rollout';
@@ -14,11 +15,11 @@ const RENEW_MS = LOCK_SECONDS * 1000 / 4;
 export const RELEASE_OPTIONS: Command['options'] = {
   'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
   'verbose': { short: 'v', description: 'Lists the changed fields in the plan, and the objects of a first one' },
-  'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
+  'yes': { short: 'y', description: 'Prunes objects without data and without a prompt, as it does without a terminal' },
   'allow': {
     value: 'RULE[:KIND/NAME]',
     multiple: true,
-    description: 'Accepts the errors of a rule of diff, for all objects or for one',
+    description: 'Accepts what has stopped the command, for all objects or for one',
   },
   'timeout': {
     value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback',
@@ -35,7 +36,8 @@ export const RELEASE_OPTIONS: Command['options'] = {
 export function checkReleaseOptions({ options }: Invocation): void {
   ['timeout', 'probe-timeout'].filter((name) => options[name] !== undefined)
     .forEach((name) => secondsOf(options, name));
-  const problem = options.allow.map(allowanceProblem).find(Boolean);
+  const problem = options.allow.filter((id: string) => !RELEASE_HARMS.includes(id))
+    .map(allowanceProblem).find(Boolean);
   if (problem) {
     throw new InputError(`--allow ${problem}`);
   }
@@ -69,7 +71,7 @@ async function deploy(
   } catch (error) {
     if (renewal !== undefined) {
       store.conclude(signal.aborted ? 'stopped' : 'failed');
-      invocation.warn('the objects that were applied remain: deploy again to finish');
+      invocation.warn('the objects that were applied remain: repeat the command to finish');
     }
     throw signal.aborted ? new InputError(signal.reason.message) : error;
   } finally {

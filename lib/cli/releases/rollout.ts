@@ -65,7 +65,7 @@ export class Rollout {
     }
     store.conclude(state === 'failed' ? 'failed' : 'timed out');
     print(state === 'failed' ? await this.rollBack()
-      : `Still waiting after --timeout ${options.timeout}. What was applied continues, and isn't rolled back: deploy again to wait for it.`);
+      : `Still waiting after --timeout ${options.timeout}. What was applied continues, and isn't rolled back: repeat the command to wait for it.`);
     return ExitCode.FAILED;
   }
 

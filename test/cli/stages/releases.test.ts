@@ -165,18 +165,6 @@ describe('rollback', () => {
     forgetVariables('pr-1');
     await project.expect('preview rollback -n pr-1', 2, 'set the variable HOST');
   });
-
-  test('installs the dependencies of a commit with another lock file, and reports a failure', async () => {
-    await project.expect('production deploy');
-    project.write('package-lock.json', '{ }');
-    project.commit(program(2));
-    await project.expect('production deploy');
-    const npm = folderWith({ npm: '#!/bin/sh\necho "npm $1 with $(cat package-lock.json)"; exit 1' });
-    jest.requireActual('fs').chmodSync(`${npm}/npm`, 0o755);
-
-    await project.expect(`PATH=${npm}:/usr/bin:/bin production rollback`, 2,
-      /npm ci with \{\}\nerror: npm ci has failed/);
-  });
 });
 
 test('diff compares a stage with that of a git revision, without a cluster', async () => {

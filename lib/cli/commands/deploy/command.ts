@@ -1,12 +1,12 @@
 import {
-  CLUSTER_OPTIONS, PREVIEW, Session, Synthesis, checkManifests, ensureNamespace, openSession, stagesIn,
+  CLUSTER_OPTIONS, PREVIEW, Session, Synthesis, checkManifests, ensureNamespace, openSession,
 } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
-  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, missedDeploy, provenanceOf,
-  readSource, release,
+  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, imagesIn, misplaced,
+  olderCheckout, provenanceOf, readSource, release, rolledBackVersion,
 } from '../../releases';
-import type { Command, ExitCode, Invocation } from '../../terminal';
+import { Command, ExitCode, Invocation, stopAt } from '../../terminal';
 
 /** `cdk8s-patterns deploy`. */
 export const command: Command = {
@@ -49,10 +49,7 @@ async function deployStage(invocation: Invocation): Promise<ExitCode> {
 async function deployFiles(invocation: Invocation): Promise<ExitCode> {
   const { manifests, definitions } = readSource(invocation);
   const session = await openSession(invocation, { writes: !invocation.options['dry-run'], manifests });
-  const stages = stagesIn(manifests);
-  if (stages.length > 1) {
-    invocation.warn(`warning: the stages ${stages.join(' and ')} go into one cluster: name the folder of one of them`);
-  }
+  stopAt(invocation, misplaced(manifests, invocation.options.namespace));
   return deployGuarded({ definitions, provenance: () => provenanceOf(invocation.args) }, session, invocation);
 }
 
@@ -66,11 +63,10 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
     if (forgotten) {
       throw forgotten;
     }
-    const missed = stage?.isNamed && stage.name !== PREVIEW && missedDeploy(stage.targets.folder, history);
-    if (missed) {
-      invocation.warn(`warning: the deploy ${missed.number} came from a commit that this checkout lacks, `
-        + 'whose changes this deploy may undo: pull, and deploy again');
-    }
+    stopAt(invocation, [
+      ...stage?.isNamed ? olderCheckout(stage, history) : [],
+      ...rolledBackVersion({ digest: cargo.provenance().digest, images: imagesIn(manifests) }, history),
+    ]);
   };
   return release(await Site.open(invocation, session, { ...cargo, check }), invocation);
 }

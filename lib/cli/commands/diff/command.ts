@@ -90,7 +90,8 @@ async function synthesizeBoth(invocation: Invocation): Promise<Manifests[]> {
   if (git(folder, 'cat-file', '-e', `${commit}:./package.json`) === undefined) {
     return [{ ...next, objects: [], origins: new Map() }, next];
   }
-  return [(await withCheckout(folder, commit, warn, (then) => stage.synthesize(stage.variables, then))).manifests, next];
+  const old = await withCheckout(folder, commit, warn, { run: (then) => stage.synthesize(stage.variables, then) });
+  return [old.manifests, next];
 }
 
 async function compareSources(invocation: Invocation): Promise<DiffReport> {

@@ -7,9 +7,9 @@ import {
 } from '../../cluster';
 import {
   Cargo, NumberedDeploy, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, commitCalled, deployNumbered, digestOf,
-  imagesIn, mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, withCheckout,
+  imagesIn, mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, undoneIn, withCheckout,
 } from '../../releases';
-import { Command, InputError, Invocation } from '../../terminal';
+import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
 /** `cdk8s-patterns rollback`. */
 export const command: Command = {
@@ -38,15 +38,20 @@ export const command: Command = {
     const [commit, variables] = [commitOf(goal, session, invocation), variablesOf(goal, session, invocation)];
     warn(`going back to the deploy ${goal.number}, from the commit ${shortCommit(commit)}`
       + `${goal.result === 'deployed' ? '' : ', which has not succeeded'}`);
-    const synthesis =
-      await withCheckout(stage.targets.folder, commit, warn, (folder) => stage.synthesize(variables, folder));
+    if (number === undefined && undoneIn(history) !== undefined) {
+      warn(`that repeats the last rollback. For another version, name its number: ${commandFor(session, 'history')}`);
+    }
+    const synthesis = await withCheckout<Synthesis>(stage.targets.folder, commit, warn, {
+      run: (folder) => stage.synthesize(variables, folder),
+      isRight: goal.digest === undefined ? undefined : ({ manifests }) => digestOf(manifests) === goal.digest,
+    });
     checkManifests(session, [synthesis.manifests]);
     checkSameness(goal, synthesis, commit, session, invocation);
     const { definitions, provenance } = cargoOf(stage, synthesis);
     const revision = { ...options.revision ? {} : goal.revision, commit };
     const cargo: Cargo = {
       definitions,
-      provenance: () => ({ ...provenance(), revision, variables: goal.variables }),
+      provenance: () => ({ ...provenance(), revision, variables: goal.variables, goal: goal.goal ?? goal.number }),
       check: (site, survey) => {
         checkLatest(history, site, session);
         const job = site.manifests.filter(isMigration).find((one) => survey.live.get(idOf(one)) === undefined);
@@ -58,9 +63,22 @@ export const command: Command = {
     };
     const isServerSide = options['server-side'] ?? goal.flags.includes('--server-side');
     const asThen = { ...invocation, options: { ...options, 'server-side': isServerSide } };
-    return release(await Site.open(asThen, session, cargo), asThen);
+    const code = await release(await Site.open(asThen, session, cargo), asThen);
+    if (code === ExitCode.OK && !options['dry-run']) {
+      adviseRevert(history, goal, commit, invocation);
+    }
+    return code;
   },
 };
+
+/** The next deploy of the program would bring back what this rollback has taken back. */
+function adviseRevert(history: NumberedDeploy[], goal: NumberedDeploy, commit: string, { print }: Invocation): void {
+  const left = history.filter((one) => one.number > goal.number && one.goal === undefined).at(-1)?.revision?.commit;
+  if (left !== undefined && left !== commit) {
+    print(`git still has the version that was taken back. Correct it, or revert the commit ${shortCommit(left)} `
+      + `or an earlier one of: git log ${shortCommit(commit)}..${shortCommit(left)}`);
+  }
+}
 
 function commitOf({ number, revision }: NumberedDeploy, { stage }: Session, { options }: Invocation): string {
   const commit = options.revision === undefined ? revision?.commit

@@ -4,7 +4,7 @@ import {
   NAMESPACE_OPTIONS, Process, Session, Source, StartError, Task, checkMemory, logSeconds, openSession,
 } from '../../cluster';
 import { Interruption, untilInterrupted } from '../../system';
-import { Command, ExitCode, InputError, Invocation, secondsOf } from '../../terminal';
+import { Command, ExitCode, InputError, Invocation, allowOption, secondsOf, stopAt } from '../../terminal';
 import { Attachment } from './attachment';
 import { afterAttach, lacksShell } from './launcher';
 import { Plan } from './plan';
@@ -26,6 +26,7 @@ export const command: Command = {
     detach: { short: 'd', description: 'Leaves the command running, and prints the name of its Job' },
     memory: { value: 'SIZE', description: 'The memory of the pod, such as 2Gi, instead of the app\'s' },
     timeout: { value: 'TIME', default: '24h', description: 'The time after which Kubernetes stops the command' },
+    allow: allowOption(['concurrent-run']),
     ...NAMESPACE_OPTIONS,
   },
   ownArguments: 1,
@@ -40,7 +41,7 @@ export const command: Command = {
     const session = await openSession(invocation, { writes: true });
     const plan = await Plan.read(session, name, warn);
     if (words.length === 0) {
-      checkOwnCommand(plan.source, warn);
+      checkOwnCommand(plan.source, invocation);
     }
     if (plan.source.remark !== undefined) {
       warn(plan.source.remark);
@@ -53,13 +54,14 @@ export const command: Command = {
   },
 };
 
-function checkOwnCommand({ name, workload }: Source, warn: Invocation['warn']): void {
+function checkOwnCommand({ name, workload }: Source, invocation: Invocation): void {
   if (workload.kind !== 'CronJob') {
     throw new InputError(`${name} is no scheduled job, so run needs a command: `
       + `use it as in run ${name} -- bin/rails console`);
   }
-  if (workload.status?.active?.length > 0) {
-    warn(`warning: a scheduled run of ${name} hasn't ended yet, and this one runs beside it`);
+  if (workload.status?.active?.length > 0 && workload.spec.concurrencyPolicy !== 'Allow') {
+    const message = `a scheduled run of ${name} hasn't ended yet, so both may do the same work: wait for its end`;
+    stopAt(invocation, [{ id: 'concurrent-run', message }]);
   }
 }
 

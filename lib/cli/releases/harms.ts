@@ -1,0 +1,58 @@
+import type { KubeObject } from '../../analysis/objects';
+import { DEVELOPMENT, PREVIEW, ProjectStage, mainNamespaceOf, stagesIn } from '../cluster';
+import type { Manifests } from '../manifests';
+import type { Harm } from '../terminal';
+import { committedAt, git, hasCommit } from './git';
+import type { Deploy, NumberedDeploy } from './history';
+import { shortCommit, undoneIn } from './past-deploys';
+
+/** The values of `--allow` beside the rules of `diff`. */
+export const RELEASE_HARMS = ['older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace'];
+
+/** Returns the harms of files that go to another place than the user may think. */
+export function misplaced(manifests: Manifests[], namespace: string | undefined): Harm[] {
+  const stages = stagesIn(manifests);
+  const objects: KubeObject[] = manifests.flatMap((one) => one.objects);
+  const declared = mainNamespaceOf(objects) ?? namespace;
+  return [
+    ...stages.length < 2 ? [] : [{
+      id: 'several-stages',
+      message: `the stages ${stages.join(' and ')} would go into one cluster: name the folder of one of them`,
+    }],
+    ...namespace === undefined || declared === namespace ? [] : [{
+      id: 'other-namespace',
+      message: `--namespace is ${namespace}, but the objects name ${declared}, and would be deployed there: `
+        + 'leave out --namespace, or change that of the chart',
+    }],
+  ];
+}
+
+/** Returns the harm of a checkout that is behind the last success of a team's stage, as after a colleague's push. */
+export function olderCheckout({ name, targets: { folder } }: ProjectStage, history: NumberedDeploy[]): Harm[] {
+  const last = history.filter(({ result }) => result === 'deployed').at(-1);
+  if (last?.revision === undefined || [DEVELOPMENT, PREVIEW].includes(name)) {
+    return [];
+  }
+  const [{ commit, time = 0 }, head] = [last.revision, git(folder, 'rev-parse', 'HEAD')];
+  // a shallow clone, as in CI, lacks also the commits before its own
+  const isBehind = git(folder, 'rev-parse', '--is-shallow-repository') === 'true' ? committedAt(folder)! < time
+    : !hasCommit(folder, commit) || git(folder, 'merge-base', '--is-ancestor', 'HEAD', commit) !== undefined;
+  return head === undefined || head === commit || !isBehind ? [] : [{
+    id: 'older-checkout',
+    message: `the deploy ${last.number} came from the commit ${shortCommit(commit)}, which this checkout lacks, `
+      + 'so this deploy may undo it: pull, or use rollback for an earlier version',
+  }];
+}
+
+/** Returns the harm of manifests or an image that the latest rollback has taken back. */
+export function rolledBackVersion(next: Pick<Deploy, 'digest' | 'images'>, history: NumberedDeploy[]): Harm[] {
+  const { rollback, undone } = undoneIn(history) ?? {};
+  const newImages = next.images.map(String).filter((image) => !rollback?.images.map(String).includes(image));
+  const same = undone?.filter(({ digest, images }) => images.some((image) => newImages.includes(String(image)))
+    || (digest !== undefined && digest === next.digest && digest !== rollback!.digest)).at(-1);
+  return same === undefined ? [] : [{
+    id: 'rolled-back-version',
+    message: `this is the version of the deploy ${same.number}, which the rollback ${rollback!.number} has taken back: `
+      + 'revert or correct it first',
+  }];
+}

@@ -4,7 +4,6 @@ import {
   KEY_CHANGES, SECRETS_MANAGER, changedAt, declaredSecrets, keyChangesAfter,
 } from '../../../lib/analysis/deploy';
 import { ObjectSet } from '../../../lib/analysis/updates';
-import { withoutValues } from '../../../lib/cli/commands/secrets/change';
 import { checkChanges, checkOwner } from '../../../lib/cli/commands/secrets/guards';
 import { keyStates } from '../../../lib/cli/commands/secrets/listing';
 import { Readers } from '../../../lib/cli/commands/secrets/readers';
@@ -60,12 +59,6 @@ describe('a change of a Secret', () => {
     const secret = changed(secretWith(['B']), ['B'], 50);
 
     expect(new Readers('settings', new ObjectSet(live)).toRestart(secret, [], ['B'])).toHaveLength(1);
-  });
-
-  test('hides the new values in the logs that it quotes', () => {
-    const changes = new Map([['KEY', Buffer.from('sk_$&_live')], ['ON', Buffer.from('true')], ['OLD', undefined]]);
-
-    expect(withoutValues('invalid sk_$&_live: true', changes)).toBe('invalid [KEY]: true');
   });
 
   test('keeps the time of each key', () => {
@@ -141,8 +134,8 @@ describe('the plan', () => {
       ]);
   });
 
-  test('without a stage only warns', async () => {
-    expect(await findingsWith([])).toMatchObject([{ severity: 'warning' }, { severity: 'warning' }]);
+  test('without a stage is stopped too', async () => {
+    expect(await findingsWith([])).toMatchObject([{ severity: 'error' }, { severity: 'error' }]);
   });
 
   test('needs no optional Secret, and none that the manifests create', async () => {

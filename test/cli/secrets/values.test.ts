@@ -1,11 +1,13 @@
+import { parseEnv } from 'util';
 import * as fc from 'fast-check';
-import { dotenvLine, parseDotenv } from '../../../lib/cli/commands/secrets/dotenv';
+import { dotenvLine } from '../../../lib/cli/commands/secrets/dotenv';
 import { valueOf } from '../../../lib/cli/commands/secrets/values';
+import { variablesOfFile } from '../../../lib/cli/commands/secrets/variable-file';
 import { runs } from '../../sweep';
 
 const options = { seed: 1, numRuns: runs(3000) };
 const parsed = (file: string | Buffer) =>
-  Object.fromEntries([...parseDotenv(Buffer.from(file))].map(([key, value]) => [key, value.toString()]));
+  Object.fromEntries([...variablesOfFile(Buffer.from(file))].map(([key, value]) => [key, value.toString()]));
 const pieces = fc.constantFrom('a', 'ü', ' ', '#', '$B', '=', '"', '\'', '\\', 'n', '\n', '\r', '\t', '😀');
 const texts = fc.array(pieces).map((parts) => parts.join(''));
 
@@ -17,10 +19,24 @@ describe('a dotenv file', () => {
       (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
     );
     await fc.assert(fc.property(texts, texts, forms, (A, B, saved) => {
-      const lines = Object.entries({ A, B }).map(([key, value]) => dotenvLine(key, Buffer.from(value)));
+      const lines = Object.entries({ A, B }).map(([key, value]) => dotenvLine(key, value));
 
       expect(parsed(saved(lines.join('\n# a comment\n\n')))).toEqual({ A, B });
     }), options);
+  });
+
+  test('has the values that secrets get has written in the format of 3082c263', async () => {
+    const escapes = { '\n': 'n', '\r': 'r', '\t': 't' };
+    await fc.assert(fc.property(texts, texts, (B, A) => {
+      const lines = Object.entries({ B, A })
+        .map(([key, text]) => `${key}="${text.replace(/[\n\r\t"\\$]/g, (one) => `\\${escapes[one] ?? one}`)}"`);
+
+      expect(parsed(lines.join('\n'))).toEqual({ A, B });
+    }), options);
+  });
+
+  test.each(['pa$$w0rd', '{"key": "a\\nb"}', 'two\nlines #1'])('of secrets get gives Node.js the value %j', (A) => {
+    expect(parseEnv(dotenvLine('A', A))).toEqual({ A });
   });
 
   test('has the values that a shell would read from single quotes', async () => {
@@ -31,24 +47,41 @@ describe('a dotenv file', () => {
 
   test.each([
     ['A=pass#word', 'pass#word'],
-    ['A = two words  # a comment', 'two words'],
+    ['A = two words ', 'two words'],
+    ['A=word  # a comment', 'word'],
     ['A=', ''],
     ['A=$2b$12$hash', '$2b$12$hash'],
     ['A= # none', ''],
-    ['A=a=b$C\\n"', 'a=b$C\\n"'],
+    ['A=a=b$C\\d"', 'a=b$C\\d"'],
+    ['A="\\${B}"', '${B}'],
     ['A="two\nlines"', 'two\nlines'],
     ['A="C:\\data"', 'C:\\data'],
   ])('reads %j', (file, A) => expect(parsed(file)).toEqual({ A }));
 
   test.each(['hunter2', 'A="hunter2', 'A="a"hunter2', 'A: hunter2', 'A B=hunter2', 'A=$HUNTER2', 'A="${hunter2}"',
-    'A=$(cat hunter2) # of Kamal', 'hunter2AbCdEfGh01234=='])(
+    'A=$(cat hunter2) # of Kamal', 'hunter2AbCdEfGh01234==', 'A=hunter2\\nb', 'A=blue hunter2 #9 staple',
+    'A=hunter2 #9', 'A=smtp://${OK}@hunter2', 'A="hunter2:$OK"', 'OK=hunter2'])(
     'is refused for the line %s, which the error doesn\'t quote', (line) => {
       expect(() => parsed(`OK=1\n${line}\n`)).toThrow(/^line 2 (?!.*hunter2)/);
     });
 
-  test('is refused in Latin-1, and has no line for bytes', () => {
+  test('is refused in Latin-1', () => {
     expect(() => parsed(Buffer.from('A=ü', 'latin1'))).toThrow('must be in UTF-8');
-    expect(dotenvLine('A', Buffer.from([0xff]))).toBeUndefined();
+  });
+});
+
+describe('a JSON file', () => {
+  test('has exactly its values', async () => {
+    await fc.assert(fc.property(texts, (A) => {
+      const file = `\ufeff{"A": ${JSON.stringify(A)}, "ID": 12345678901234567890, "RATE": 1.10, "ON": true}`;
+
+      expect(parsed(file)).toEqual({ A, ID: '12345678901234567890', RATE: '1.10', ON: 'true' });
+    }), options);
+  });
+
+  test.each(['{"A": "hunter2"', '["hunter2"]', '{"A": {"b": "hunter2"}}', '{"A": null}', '{"a hunter2": ""}', '{}',
+    '{"A": "hunter2\\ud800"}'])('is refused for %s, which the error doesn\'t quote', (file) => {
+    expect(() => parsed(file)).toThrow(/^(?!.*hunter2)/);
   });
 });
 

@@ -1,17 +1,16 @@
-import type { KubeObject } from '../../../analysis/objects';
 import { constructName } from '../../../analysis/status';
 import { ObjectSet, listed } from '../../../analysis/updates';
 import { Session, commandFor } from '../../cluster';
-import { Reading, StatusReader, reportOf, waitForResult } from '../../progress';
-import { ExitCode, Invocation, secondsOf } from '../../terminal';
-import { checkChanges, checkOwner } from './guards';
+import { Reading, StatusReader } from '../../progress';
+import { ExitCode, Invocation, secondsOf, stopAt } from '../../terminal';
+import { checkChanges, checkOwner, checkValues, harmsOf } from './guards';
+import { awaitServer, checkPassword, isRotation } from './password';
 import { Readers } from './readers';
-import { Changes, SecretStore, secretCalled } from './secret-store';
+import { restart } from './restart';
+import { Changes, SecretStore, secretCalled, valuesOf } from './secret-store';
 
 /** The Secret of the project of `init`. */
 export const SETTINGS = 'settings';
-/** Shorter values, such as `true`, are also words of other lines. */
-const SHORTEST_HIDDEN = 8;
 
 /** Returns the objects of the namespace, apart from its Secrets, and their status. */
 export function readNamespace({ kubectl, cluster, namespace }: Session): Promise<Reading> {
@@ -23,34 +22,45 @@ export function secretsCommand(session: Session, name: string, ...words: string[
   return commandFor(session, 'secrets', ...words, ...name === SETTINGS ? [] : ['--secret', name]);
 }
 
-/** An app that rejects a value often logs it. */
-export function withoutValues(text: string, changes: Changes): string {
-  const lines = [...changes].flatMap(([key, value]) => (value ?? '').toString().split('\n').map((line) => [key, line]));
-  return lines.filter(([, line]) => line.length >= SHORTEST_HIDDEN)
-    .reduce((rest, [key, line]) => rest.split(line).join(`[${key}]`), text);
-}
-
 /** A change of a Secret, with the restart of the apps that read it. */
 export class SecretChange {
   constructor(
     private readonly session: Session, private readonly invocation: Invocation, private readonly store: SecretStore,
   ) {}
 
-  /** `keys`: those that the user has named. Pods with older values of these are restarted too. */
-  public async run(requested: Changes, keys: string[], isUndo = false): Promise<ExitCode> {
-    const { session, store, invocation: { options, print, warn } } = this;
+  /**
+   * Without an effect, it finishes an earlier change of the requested keys.
+   * `kept`: further keys that the user has named, and whose values stay.
+   */
+  public async run(requested: Changes, kept: string[] = [], isUndo = false): Promise<ExitCode> {
+    const { session, store, invocation, invocation: { options, print, warn } } = this;
     const { snapshot, status } = await readNamespace(session);
     const [changes, live] = [store.effective(requested), new ObjectSet(snapshot.live)];
     const secret = store.secret ?? secretCalled(store.name, session.namespace);
     const readers = new Readers(store.name, live);
-    checkOwner(secret, live);
-    if (!isUndo) {
-      checkChanges(changes, secret, readers, status, options.generate === true);
+    const rotates = isRotation(secret, requested, live);
+    if (rotates) {
+      checkPassword(requested);
+    } else if (requested.size > 0) {
+      checkOwner(secret, live);
     }
-    const apps = options['no-restart'] ? [] : readers.toRestart(secret, [...changes.keys()], keys);
+    if (!isUndo) {
+      checkValues(changes, secret, (key) => store.name === SETTINGS || readers.isVariable(key));
+      checkChanges(changes, secret, readers, status, options.generate === true);
+      stopAt(invocation, harmsOf(changes, secret));
+    }
+    const [named, pending] = [[...requested.keys(), ...kept], store.undoing];
+    const unfinished = named.filter((key) => changes.has(key) || pending.has(key));
+    // the other keys of a client's Secret follow its password
+    const all = [...valuesOf(secret).keys()];
+    const [changed, keys] = rotates ? [unfinished.length > 0 ? all : [], all] : [unfinished, named];
+    const apps = options['no-restart'] ? [] : readers.toRestart(secret, changed, keys);
     if (changes.size > 0) {
-      if (apps.length > 0 && store.secret !== undefined && !isUndo) {
-        await store.remember([...changes.keys()]);
+      const unwell = status.constructs.filter(({ state }) => state !== 'done').map(({ name }) => name);
+      const isInEffect = (key: string): boolean => readers.podsWithOldValue(secret, key).length === 0
+        && !readers.of(key).some((app) => unwell.includes(constructName(app)));
+      if ((apps.length > 0 || pending.size > 0) && store.secret !== undefined && !isUndo) {
+        await store.remember(unfinished, isInEffect);
       }
       await store.write(changes);
     }
@@ -58,16 +68,29 @@ export class SecretChange {
     for (const key of [...changes.keys()].filter((one) => changes.get(one) && readers.overriding(one).length > 0)) {
       warn(`warning: the program gives ${listed(readers.overriding(key))} another ${key}, which takes precedence`);
     }
-    if (apps.length > 0 && !await this.restart(apps, changes)) {
-      const canUndo = !isUndo && store.undoing.size > 0;
-      print(`The Secret has the ${isUndo ? 'previous' : 'new'} values, and not all pods run with them.`
-        + `${canUndo ? ` To get the previous ones back: ${secretsCommand(session, store.name, 'undo')}` : ''}`);
+    if (rotates) {
+      await awaitServer(session, store.name, secondsOf(options, 'timeout'));
+    }
+    if (apps.length > 0 && !await restart(apps, session, invocation)) {
+      print(this.waysBack(isUndo, named).join(' '));
       return ExitCode.FAILED;
     }
     if (apps.length > 0 || isUndo) {
       await store.forget();
     }
     return ExitCode.OK;
+  }
+
+  private waysBack(isUndo: boolean, named: string[]): string[] {
+    const { session, store } = this;
+    const undo = (...keys: string[]): string => secretsCommand(session, store.name, 'undo', ...keys);
+    const isNamed = new Set(named);
+    const earlier = [...store.effective(store.undoing).keys()].filter((key) => !isNamed.has(key));
+    return [
+      `The Secret has the ${isUndo ? 'previous' : 'new'} values, and not all pods run with them.`,
+      ...!isUndo && store.undoing.size > 0 ? [`To get the previous ones back: ${undo()}`] : [],
+      ...isUndo && earlier.length > 0 ? [`To take an earlier change back too: ${undo(...earlier)}`] : [],
+    ];
   }
 
   private summaryOf(changes: Changes, readers: Readers): string {
@@ -82,28 +105,5 @@ export class SecretChange {
       ...unread.length > 0
         ? [`No deployed program reads ${unread.length < set.length ? listed(unread) : 'it'} yet.`] : [],
     ].join(' ');
-  }
-
-  /** Returns whether all apps run again. With this field manager, Flux doesn't undo the restart. */
-  private async restart(apps: KubeObject[], changes: Changes): Promise<boolean> {
-    const { session: { kubectl, cluster, namespace }, invocation, invocation: { options, print } } = this;
-    const names = [...new Set(apps.map(constructName))];
-    const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
-    print(`Restarting ${names.join(', ')}.`);
-    await Promise.all(apps.map(({ kind, metadata }) => kubectl.run([
-      'patch', `${kind}.apps/${metadata.name}`, `--namespace=${namespace}`, '--field-manager=flux-client-side-apply',
-      '--type=merge', `--patch=${JSON.stringify({ spec: { template: { metadata: { annotations } } } })}`,
-    ])));
-    const scope = { namespaces: [namespace], names, withLogs: !options['no-logs'] };
-    const reader = new StatusReader(kubectl, scope, cluster);
-    const hide = (text: string): string => withoutValues(text, changes);
-    const terminal = {
-      ...invocation,
-      warn: (line: string) => invocation.warn(hide(line)),
-      redraw: invocation.redraw && ((lines: string[]) => invocation.redraw!(lines.map(hide))),
-    };
-    const { status, snapshot } = await waitForResult(reader, secondsOf(options, 'timeout'), terminal);
-    print(status.state === 'done' ? 'Restarted.' : hide(reportOf(status, snapshot.now).join('\n')));
-    return status.state === 'done';
   }
 }

@@ -1,9 +1,13 @@
+import { isUtf8 } from 'buffer';
 import { declaredSecrets } from '../../../analysis/deploy';
 import { ObjectSet, inNamespace } from '../../../analysis/updates';
 import { NAMESPACE_OPTIONS, ensureNamespace, openSession } from '../../cluster';
-import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf, textTable } from '../../terminal';
+import {
+  Command, ExitCode, InputError, Invocation, allowOption, formatOption, secondsOf, textTable,
+} from '../../terminal';
 import { SETTINGS, SecretChange, readNamespace, secretsCommand } from './change';
 import { dotenvLine } from './dotenv';
+import { SECRET_HARMS } from './guards';
 import { keyStates, rowsOf } from './listing';
 import { SecretStore, secretCalled, valuesOf } from './secret-store';
 import { checkKeys, valueSource } from './values';
@@ -14,18 +18,19 @@ const ACTIONS = new Map<string, Action>(Object.entries({ set, unset, list, get, 
 
 /** `cdk8s-patterns secrets`. */
 export const command: Command = {
-  usage: ['set KEY... [--generate]', 'set --from-env-file FILE', 'unset KEY...', 'list', 'get [KEY]', 'undo'],
+  usage: ['set KEY... [--generate]', 'set --from-env-file FILE', 'unset KEY...', 'list', 'get [KEY]',
+    'undo [KEY...]'],
   details: 'set reads a value from a hidden prompt or from standard input. set and unset restart the apps that\n'
     + 'read the key, and wait for them. If these fail, undo brings back the previous values.\n'
-    + 'get prints one value, or all as a dotenv file.',
+    + 'get prints one value, or all as a dotenv file or as JSON.',
   options: {
     'secret': { value: 'NAME', description: `The Secret, instead of ${SETTINGS}` },
     'generate': { description: 'Sets the keys that have no value to 64 random hexadecimal digits' },
     'replace': { description: 'With --generate, also replaces existing values' },
-    'from-env-file': { value: 'FILE', description: 'Sets all variables of a dotenv file, or with - of standard input' },
+    'from-env-file': { value: 'FILE', description: 'Sets the variables of a dotenv or JSON file, or of - for a pipe' },
     'no-restart': { description: 'Restarts no app, for a change that the next deploy brings into effect' },
     'timeout': { value: 'TIME', default: '15m', description: 'The longest wait for the apps' },
-    'no-logs': { description: 'Reads and shows no logs of containers' },
+    'allow': allowOption(SECRET_HARMS),
     'format': formatOption(['text', 'json']),
     ...NAMESPACE_OPTIONS,
   },
@@ -39,7 +44,7 @@ export const command: Command = {
     if (foreign !== undefined) {
       throw new InputError(`--${foreign} is an option of secrets set: leave it out`);
     }
-    if (keys.length > (action === get ? 1 : [list, undo].includes(action) ? 0 : Infinity)) {
+    if (keys.length > (action === get ? 1 : action === list ? 0 : Infinity)) {
       throw new InputError(`secrets ${name} takes ${action === get ? 'one' : 'no'} KEY: name a Secret with --secret`);
     }
     checkKeys(keys);
@@ -56,12 +61,13 @@ async function set(keys: string[], invocation: Invocation): Promise<ExitCode> {
   const values = await read();
   await ensureNamespace(session);
   const store = await SecretStore.open(session, options.secret ?? SETTINGS);
-  const [named, present] = [[...values.keys()], valuesOf(store.secret)];
-  for (const key of options.generate && !options.replace ? named.filter((one) => present.has(one)) : []) {
+  const present = valuesOf(store.secret);
+  const kept = options.generate && !options.replace ? keys.filter((key) => present.has(key)) : [];
+  for (const key of kept) {
     print(`${key} has a value, which stays unless you add --replace.`);
     values.delete(key);
   }
-  return new SecretChange(session, invocation, store).run(values, named);
+  return new SecretChange(session, invocation, store).run(values, kept);
 }
 
 async function unset(keys: string[], invocation: Invocation): Promise<ExitCode> {
@@ -74,16 +80,18 @@ async function unset(keys: string[], invocation: Invocation): Promise<ExitCode> 
   if (unknown.length > 0) {
     invocation.warn(`warning: the Secret ${store.name} has no key ${unknown.join(', ')}`);
   }
-  return new SecretChange(session, invocation, store).run(new Map(keys.map((key) => [key, undefined])), keys);
+  return new SecretChange(session, invocation, store).run(new Map(keys.map((key) => [key, undefined])));
 }
 
-async function undo(_: string[], invocation: Invocation): Promise<ExitCode> {
+async function undo(given: string[], invocation: Invocation): Promise<ExitCode> {
   const session = await openSession(invocation, { writes: true });
   const store = await SecretStore.open(session, invocation.options.secret ?? SETTINGS);
-  if (store.undoing.size === 0) {
+  const [previous, keys] = [store.undoing, given.length > 0 ? given : store.lastKeys];
+  if (keys.length === 0 || !keys.every((key) => previous.has(key))) {
     throw new InputError(`${store.name} keeps its previous values only after a failed change: set them again`);
   }
-  return new SecretChange(session, invocation, store).run(store.undoing, [...store.undoing.keys()], true);
+  const changes = new Map(keys.map((key) => [key, previous.get(key)]));
+  return new SecretChange(session, invocation, store).run(changes, [], true);
 }
 
 async function get([key]: string[], invocation: Invocation): Promise<ExitCode> {
@@ -98,11 +106,13 @@ async function get([key]: string[], invocation: Invocation): Promise<ExitCode> {
     process.stdout.write(Buffer.concat([values.get(key)!, Buffer.from(process.stdout.isTTY ? '\n' : '')]));
     return ExitCode.OK;
   }
-  const binary = [...values].find(([name, value]) => dotenvLine(name, value) === undefined);
+  const binary = [...values].find(([, value]) => !isUtf8(value) || value.includes(0));
   if (binary !== undefined) {
-    throw new InputError(`${binary[0]} is no text, which a dotenv file can't have: get each key by its name`);
+    throw new InputError(`${binary[0]} is no text, which a file of variables can't have: get each key by its name`);
   }
-  invocation.print([...values].map(([name, value]) => dotenvLine(name, value)).join('\n'));
+  const texts = [...values].map(([name, value]) => [name, `${value}`]);
+  invocation.print(invocation.options.format === 'json' ? JSON.stringify(Object.fromEntries(texts), undefined, 2)
+    : texts.map(([name, text]) => dotenvLine(name, text)).join('\n'));
   return ExitCode.OK;
 }
 

@@ -34,6 +34,14 @@ export class Readers {
       .map(constructName);
   }
 
+  /** Whether a container gets a key as a variable. */
+  public isVariable(key: string): boolean {
+    const gets = ({ env, envFrom }: any): boolean =>
+      mapsIn(envFrom).some(({ secretRef }) => secretRef?.name === this.name) || mapsIn(env)
+        .some(({ valueFrom }) => valueFrom?.secretKeyRef?.name === this.name && valueFrom.secretKeyRef.key === key);
+    return this.live.ofType(...WORKLOADS).some((one) => containersOf(podTemplateOf(one).spec).some(gets));
+  }
+
   /** Returns the names of the constructs whose backups are encrypted with a key. */
   public encryptingWith(key: string): string[] {
     const isPassphrase = ({ secret }: any): boolean => secret?.name === this.name

@@ -6,6 +6,8 @@ import { InputError } from '../../terminal';
 const PREVIOUS = '-previous-values';
 /** The annotation of the previous values with the keys that didn't exist, as JSON. */
 const ADDED_KEYS = 'cdk8s-patterns/added-keys';
+/** Their annotation with the keys of the last change, as JSON. In the format of 3082c263, these are all keys. */
+const LAST_KEYS = 'cdk8s-patterns/last-keys';
 /** Kubernetes uses these keys only in a Secret of their type. */
 const TYPES = new Map([
   ['.dockerconfigjson', 'kubernetes.io/dockerconfigjson'],
@@ -48,22 +50,28 @@ export class SecretStore {
     return new Map([...added.map((key): [string, undefined] => [key, undefined]), ...valuesOf(this.previous)]);
   }
 
+  /** The keys of the last change that the programs aren't known to run with. */
+  public get lastKeys(): string[] {
+    return JSON.parse(this.previous?.metadata.annotations[LAST_KEYS] ?? 'null') ?? [...this.undoing.keys()];
+  }
+
   /** Returns those of the changes that have an effect. */
   public effective(changes: Changes): Changes {
     const values = valuesOf(this.secret);
     return new Map([...changes].filter(([key, value]) => value ? !values.get(key)?.equals(value) : values.has(key)));
   }
 
-  /** Keeps the present values of keys, unless an earlier change that has failed has kept older ones. */
-  public async remember(keys: string[]): Promise<void> {
+  /** Keeps the present values of keys. An earlier change that hasn't come into effect keeps its older ones. */
+  public async remember(keys: string[], isInEffect: (key: string) => boolean): Promise<void> {
     const values = valuesOf(this.secret);
-    const undoing: Changes = new Map([...keys.map((key) => [key, values.get(key)] as const), ...this.undoing]);
+    const earlier = [...this.undoing].filter(([key]) => !isInEffect(key));
+    const undoing: Changes = new Map([...keys.map((key) => [key, values.get(key)] as const), ...earlier]);
     const added = [...undoing].filter(([, value]) => !value).map(([key]) => key);
     const { apiVersion, kind, metadata } = this.secret!;
     const base = this.previous ?? secretCalled(this.name + PREVIOUS, this.session.namespace);
     const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }];
-    this.previous = await this.save({ ...base, metadata: { ...base.metadata, ownerReferences } }, undoing,
-      { [ADDED_KEYS]: JSON.stringify(added) });
+    this.previous = await this.save({ ...base, metadata: { ...base.metadata, ownerReferences }, data: {} }, undoing,
+      { [ADDED_KEYS]: JSON.stringify(added), [LAST_KEYS]: JSON.stringify(keys) });
   }
 
   public async forget(): Promise<void> {

@@ -1,12 +1,13 @@
 import { randomBytes } from 'crypto';
-import { readFileSync } from 'fs';
-import { buffer } from 'stream/consumers';
+import { createReadStream } from 'fs';
+import type { Readable } from 'stream';
 import { isatty } from 'tty';
 import { InputError, Invocation } from '../../terminal';
-import { parseDotenv } from './dotenv';
 import { askHidden } from './hidden-prompt';
+import { KEY, variablesOfFile } from './variable-file';
 
-const KEY = /^[-.\w]{1,253}$/;
+/** The 1 MiB of a Secret, with room for escapes and UTF-16. */
+const MAX_INPUT_MIB = 4;
 /** As hexadecimal digits, which need no quotes in a URL or a shell. */
 const GENERATED_BYTES = 32;
 
@@ -49,7 +50,7 @@ export function valueOf(input: Buffer): Buffer {
 async function fromInput(keys: string[]): Promise<Map<string, Buffer>> {
   const values = new Map<string, Buffer>();
   for (const key of keys) {
-    const value = valueOf(await (isatty(0) ? askHidden(`Value of ${key} (hidden):`) : buffer(process.stdin)));
+    const value = valueOf(await (isatty(0) ? askHidden(`Value of ${key} (hidden):`) : limited(process.stdin)));
     // the command before a pipe may have failed
     if (value.length === 0) {
       throw new InputError(`the value of ${key} is empty, and nothing was changed: `
@@ -61,11 +62,22 @@ async function fromInput(keys: string[]): Promise<Map<string, Buffer>> {
 }
 
 async function fromFile(file: string): Promise<Map<string, Buffer>> {
-  const read = async (): Promise<Buffer> => file === '-' ? buffer(process.stdin) : readFileSync(file);
-  const values = parseDotenv(await read().catch(({ code }) =>
-    Promise.reject(new InputError(`--from-env-file must be a file that you can read, got '${file}' (${code})`))));
-  if (values.size === 0) {
-    throw new InputError('the dotenv file has no variable, and nothing was changed: check what has written it');
+  return variablesOfFile(await limited(file === '-' ? process.stdin : createReadStream(file)).catch((error) => {
+    throw error instanceof InputError ? error
+      : new InputError(`--from-env-file must be a file that you can read, got '${file}' (${error.code})`);
+  }));
+}
+
+async function limited(input: Readable): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    size += chunk.length;
+    if (size > MAX_INPUT_MIB * 2 ** 20) {
+      throw new InputError(`the input must have at most ${MAX_INPUT_MIB} MiB, because a Secret holds 1 MiB: `
+        + 'check what has written it');
+    }
+    chunks.push(chunk);
   }
-  return values;
+  return Buffer.concat(chunks);
 }

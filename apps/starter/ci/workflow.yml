@@ -39,7 +39,7 @@ jobs:
         if: github.event_name == 'pull_request'
         run: |
           echo 'Each merge deploys a new image, with its migration. This is the plan of the rest:' >> "$GITHUB_STEP_SUMMARY"
-          bin/production diff HEAD^ --format markdown | tee -a "$GITHUB_STEP_SUMMARY"
+          sh bin/production diff HEAD^ --format markdown | tee -a "$GITHUB_STEP_SUMMARY"
 
   deploy:
     needs: test
@@ -85,15 +85,15 @@ jobs:
         run: test "$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/$GITHUB_REF_NAME" --jq .object.sha)" = "$GITHUB_SHA"
       - name: Deploy production
         if: github.event_name == 'push'
-        run: exec bin/production deploy
+        run: exec sh bin/production deploy
       - name: Deploy the preview
         if: github.event_name == 'pull_request'
         env:
           NAMESPACE: starter-pr-${{ github.event.number }}
           SETTINGS: ${{ secrets.SETTINGS }}
         run: |
-          printenv SETTINGS | bin/preview secrets set --from-env-file - --no-restart
-          exec bin/preview deploy
+          printenv SETTINGS | sh bin/preview secrets set --from-env-file - --no-restart
+          exec sh bin/preview deploy
 
   remove-preview:
     if: github.event.action == 'closed' && github.event.pull_request.head.repo.full_name == github.repository

@@ -24,6 +24,25 @@ export const SCRIPTS = ['bin/development', 'bin/production', 'bin/preview'];
 const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
 const PROGRAMS = ['main.ts', 'stages.ts'];
 const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.js', 'package.json', 'tsconfig.json'];
+const IGNORED = `dist/
+node_modules/
+${PERSONAL_FILE}
+
+# Dumps and secrets. Add a file of seeds with git add --force.
+*.sql
+*.sql.gz
+*.dump
+.env
+.env.*
+*.env
+!.env.example
+
+# The project needs these, whatever the repository around it ignores.
+!/bin/
+!/bin/*
+!/vendor/
+!/vendor/*.tgz
+`;
 /** The classes and types in the programs that aren't the library's. */
 const OF_OTHERS = ['ApiObject', 'App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
 /** A class whose member or constructor is used, or a type. */
@@ -42,7 +61,7 @@ export function filesOf({ name, image, library, variants }: Project): Files {
     ...Object.fromEntries(SCRIPTS.map((script) => [script, templateFile('bin/stage')])),
     [TARGETS_FILE]: '{}\n',
     // npm leaves a file with this name out of a package
-    '.gitignore': `dist/\nnode_modules/\n${PERSONAL_FILE}\n`,
+    '.gitignore': IGNORED,
   };
 }
 

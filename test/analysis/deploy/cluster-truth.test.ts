@@ -83,9 +83,9 @@ test.each([
   expect(statusOf({ now: 0, namespaces: ['shop'], declared, live, unread: [], logs: {} }).state).toBe(state);
 });
 
-test('diff warns of a removed HelmRelease, and takes no namespace for default', () => {
+test('diff stops at a removed HelmRelease, and takes no namespace for default', () => {
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'a' } };
 
-  expect(analyzeUpdate([release], []).findings).toMatchObject([{ rule: 'data-removed', severity: 'warning' }]);
+  expect(analyzeUpdate([release], []).findings).toMatchObject([{ rule: 'data-removed', severity: 'error' }]);
   expect(analyzeUpdate([release], [{ ...release, metadata: { name: 'a', namespace: 'default' } }]).objects).toEqual([]);
 });

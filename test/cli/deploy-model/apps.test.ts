@@ -4,6 +4,7 @@ import { App, Chart } from 'cdk8s';
 import { deploy, mockWorld, shop } from './given';
 import { USUAL, VARIANTS } from '../../../apps/real/variants';
 import { PatternApp } from '../../../lib';
+import { declaredSecrets } from '../../../lib/analysis/deploy';
 import { KubeObject, podTemplateOf } from '../../../lib/analysis/objects';
 import { isApp } from '../../../lib/analysis/status';
 import { idOf, isOfMembers, lastApplied } from '../../../lib/analysis/updates';
@@ -65,6 +66,8 @@ test.each(sampleOf(SOURCES, 8))('%s is deployed, broken and rolled back', async 
   for (const objects of charts.filter((chart) => chart.some(serves))) {
     mockWorld.cluster.objects.clear();
     mockWorld.cluster.serve(objects);
+    await mockWorld.kubectl('apply', declaredSecrets(objects)
+      .map(({ secret, keys }) => ({ ...secret, data: Object.fromEntries(keys.map((key) => [key, 'eA=='])) })));
     await deploy(shop(objects), 0, 'Deployed.', '--timeout=5m');
     const before = await state();
 

@@ -214,7 +214,8 @@ describe('a chart', () => {
 
   test('is only read if it is unchanged, from whatever folder', async () => {
     await deploy(folderWith({ 'shop.k8s.yaml': app('api') }));
-    await deploy(shop(app('api')), 0, /--namespace is two, but objects name one.*Up to date/s, '--namespace=two');
+    await deploy(shop(app('api')), 0, /--namespace is two, but objects name one.*Up to date/s, '--namespace=two',
+      '--allow=other-namespace');
 
     expect(mockWorld.calls).toEqual(['config', 'api-resources', 'get', 'get']);
   });

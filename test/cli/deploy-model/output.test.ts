@@ -70,6 +70,7 @@ describe('a release', () => {
 describe('after a change of a Secret outside of the manifests', () => {
   const ofWeb = { envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['KEY']))] };
   const write = (time: string, field: string): object => ({ time, fieldsV1: { [field]: { 'f:KEY': {} } } });
+  const data = { KEY: 'eA==' };
   const [EARLIER, LATER] = ['2000-01-01T00:00:00Z', '2030-01-01T00:00:00Z'];
 
   test.each<[string, object, boolean]>([
@@ -78,9 +79,10 @@ describe('after a change of a Secret outside of the manifests', () => {
     ['the whole Secret', { creationTimestamp: LATER }, true],
     ['only its labels', { managedFields: [write(EARLIER, 'f:data'), write(LATER, 'f:metadata')] }, false],
   ])('such as of %s, deploy names the pods that may have old values', async (_, metadata, isNamed) => {
-    await deploy(release(1, {}, ofWeb), 0, /not checked: whether pods are older than the Secret settings/);
+    await deploy(release(1, {}, ofWeb), 0, /not checked: whether pods are older than the Secret settings/,
+      '--allow=reference-broken');
     await mockWorld.kubectl('apply', [
-      { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'settings', namespace: 'shop', ...metadata } },
+      { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'settings', namespace: 'shop', ...metadata }, data },
     ]);
 
     expect((await outputOf(release(1, {}, ofWeb))).split('\n\n').pop()!.split('\n')).toEqual([...isNamed ? [

@@ -101,7 +101,7 @@ describe('a rollback returns to what ran after', () => {
     await change();
     const { spec } = live('Deployment/shop/api');
 
-    await deploy(release(web({ ...single, ...MISSING })), 1, ROLLED_BACK);
+    await deploy(release(web({ ...single, ...MISSING })), 1, ROLLED_BACK, '--allow=stopped-app-starts');
     expect(live('Deployment/shop/api').spec).toEqual(spec);
   });
 });

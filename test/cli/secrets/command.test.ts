@@ -35,7 +35,7 @@ beforeEach(async () => {
 });
 
 describe('undo', () => {
-  test.each(['MAIL_KEY', 'PAY_KEY'])('of a bad %s keeps an earlier change that was stopped in its wait', async (key) => {
+  test.each(['MAIL_KEY', 'PAY_KEY'])('of a bad %s keeps an earlier change whose wait was stopped', async (key) => {
     worldAt(LIVE).begin({ kill: 'after patch 1' });
     await set('PAY_KEY=second');
     worldAt(LIVE).begin();

@@ -1,7 +1,10 @@
 import { LAPTOP, LIVE, SPARE, contacted, kubeconfig, program, project, running, tunnel, worldAt } from './given';
 
 const targets = () => project.json('stage-targets.json').production;
-const WRITES = ['deploy', 'rollback', 'secrets set KEY --generate', 'kubectl delete pods --all', `load database ${__filename}`];
+const LINES = [
+  'deploy', 'rollback', 'secrets set KEY --generate', 'kubectl delete pods --all', `load database ${__filename}`,
+  'dump database',
+];
 const loseNamespace = () => worldAt(LIVE).cluster.objects.clear();
 
 beforeEach(async () => {
@@ -12,7 +15,7 @@ beforeEach(async () => {
 describe.each([['all rights', []], ['those of a namespace', ['kube-system']]])('an account with %s', (_, hidden) => {
   beforeEach(() => [LIVE, SPARE].forEach((server) => worldAt(server).cluster.hidden = hidden));
 
-  test.each([...WRITES, 'dump database'])('sends no command to another cluster at the same address (%#)', async (line) => {
+  test.each(LINES)('sends no command to another cluster at the same address (%#)', async (line) => {
     const app = worldAt(LIVE).cluster.objects.get('Deployment/shop-production/api')!;
     worldAt(SPARE).cluster.restore(app);
     kubeconfig('spare', { spare: LIVE });

@@ -154,7 +154,8 @@ test('two stages in one deploy are refused, also in a project without targets', 
 
   expect(await deploy()).toEqual({ code: 2, output: expect.stringContaining('got development and production') });
   rmSync(join(project.folder, 'stage-targets.json'));
-  expect(await deploy()).toEqual({ code: 2, output: expect.stringMatching(/development and.*--allow several-stages$/) });
+  expect(await deploy())
+    .toEqual({ code: 2, output: expect.stringMatching(/development and.*--allow several-stages$/) });
 });
 
 test.each(['<<<<<<<', '[]', '{"production": {"servers": []}}'])('the targets %s stop each command', async (content) => {

@@ -145,71 +145,19 @@ test.each<['before' | 'after', { [container: string]: object }, string]>([
   expect(obstacles).toHaveLength(expected === 'an obstacle' ? 1 : 0);
 });
 
-['a migration after the app', migrating('after'), migrating('after', NEWER), 'has started'],
-    ['a migration of a stopped app', migrating('before', {}, recreating), migrating('before', NEWER, recreating), 'has started'],
-    ['a Secret', raw('v1', 'Secret', { data: { a: 'YQ==' } }), raw('v1', 'Secret', { data: { a: 'Yg==' } }), 'data.a'],
-    ['an unknown kind', raw('example.com/v1', 'Thing', { spec: { a: 1 } }), raw('example.com/v1', 'Thing', { spec: { a: 2 } }), 'spec.a'],
-  ], 7))('after a change of %s', (_, before, after, reason) => {
-    expect(obstaclesOf(deployed(before, after))).toContain(reason);
-  });
-
-  test('after a migration that keepFor has deleted', () => {
-    const inventory = deployed(web(), migrating('after', NEWER, {}, { keepFor: Duration.seconds(1) }));
-
-    expect(obstaclesOf({ ...inventory, live: new ObjectSet(inventory.live.all.filter(({ kind }) => kind !== 'Job')) })).toContain('has started');
-  });
-
-  test('after kubectl set image, while an autoscaler is no obstacle', () => {
-    const autoscaling = { maxReplicas: 9 };
-    const inventory = deployed(web({ autoscaling }), web({ autoscaling, ...NEWER }));
-    const [{ spec }] = inventory.live.ofType('Deployment');
-
-    spec.replicas = 7;
-    expect(obstaclesOf(inventory)).toBe('');
-    spec.template.spec.containers[0].image = 'ghcr.io/acme/api:hotfix';
-    expect(obstaclesOf(inventory)).toContain('Deployment shop/api was changed');
-  });
-});
-
-test.each([[NOT_PULLED, 0], [{ running: {} }, 1], [{ terminated: {} }, 1], [{ waiting: { reason: 'ContainerCreating' } }, 0]])(
-  'a new image on a volume, in the state %j, makes %i obstacles', (state, count) => {
-    const inventory = deployed(stateful(), stateful({ image: 'ghcr.io/acme/queue:2.4.0' }));
-
-    const pod = podOf(inventory.live.ofType('StatefulSet')[0], { queue: state });
-    pod.metadata.name = 'queue-0';
-    const { obstacles, awaited } = rollbackOf(beside(inventory, pod));
-
-    expect([obstacles.length, awaited.length]).toEqual([count, 1 - count]);
-  });
-
-test.each<['before' | 'after', { [container: string]: object }, string]>([
-  ['before', { migrate: NOT_PULLED }, 'deleted'],
-  ['before', { migrate: { running: {} } }, 'awaited'],
-  ['after', { 'await-rollout': { running: {} } }, 'deleted'],
-  ['after', { 'await-rollout': { terminated: {} } }, 'an obstacle'],
-])('an unfinished migration %s the app with %j is %s', (order, states, expected) => {
-  const inventory = deployed(web(), migrating(order, NEWER));
-  const job = Object.assign(inventory.live.ofType('Job')[0], { status: {} });
-
-  const { obstacles, started, unstarted } = rollbackOf(beside(inventory, podOf(job, states)));
-
-  expect(namesOf(expected === 'deleted' ? unstarted : started)).toEqual(['Job migrate']);
-  expect(obstacles).toHaveLength(expected === 'an obstacle' ? 1 : 0);
-});
-
 describe('diff reports what can\'t be taken back', () => {
   const removal = broker({ removed: [RabbitmqRemoval.queue('/', 'old')] });
 
   test.each<[string, Build, Build, string[]]>([
-    ['a cut-over', importing(false), importing(true), ['warning']],
-    ['a new import with its cut-over', web(), importing(true), ['warning']],
+    ['a cut-over', importing(false), importing(true), ['error']],
+    ['a new import with its cut-over', web(), importing(true), ['error']],
     ['a new import', web(), importing(false), []],
     ['a past cut-over', importing(true), importing(true), []],
-    ['a promotion', standby(true), standby(false), ['warning']],
-    ['a standby without its source', standby(true), database(), ['warning']],
-    ['a removed queue', broker(), removal, ['warning']],
+    ['a promotion', standby(true), standby(false), ['error']],
+    ['a standby without its source', standby(true), database(), ['error']],
+    ['a removed queue', broker(), removal, ['error']],
     ['a past removal', removal, removal, []],
-    ['an extension', extension('1.7'), extension('1.8'), ['warning']],
+    ['an extension', extension('1.7'), extension('1.8'), ['error']],
     ['a migration after the app', migrating('after'), migrating('after', NEWER), ['warning']],
     ['a migration before the app', migrating('before'), migrating('before', NEWER), []],
   ])('%s', (_, before, after, severities) => {

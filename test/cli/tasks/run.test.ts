@@ -1,4 +1,6 @@
-import { spawnSync } from 'child_process';
+import { spawn, spawnSync } from 'child_process';
+import { once } from 'events';
+import { setTimeout } from 'timers/promises';
 import { Chart, Size } from 'cdk8s';
 import * as fc from 'fast-check';
 import { PersistentFolder, Volume } from '../../../lib';
@@ -228,6 +230,19 @@ describe('run', () => {
   test('reports the end of the command, reads the rest of the input, and keeps the exit code', () => {
     expect(launch(['sh', '-c', 'exit 3'], `\n${'y\n'.repeat(1e6)}`))
       .toEqual(expect.objectContaining({ status: 3, stdout: '', stderr: END_LINE }));
+  });
+
+  test('keeps its outputs open until the input has ended, because their end resets the connection', async () => {
+    const [shell, ...args] = afterAttach({ command: ['true'], input: 'pipe' }).launcher!;
+    const child = spawn(shell, [...args, 'true']);
+    child.stdin.write('\n');
+    child.stdout.resume();
+    await once(child.stderr, 'data');
+    await setTimeout(200);
+
+    expect([child.stdout.readableEnded, child.stderr.readableEnded]).toEqual([false, false]);
+    child.stdin.end();
+    expect(await once(child, 'close')).toEqual([0, null]);
   });
 
   test('passes a stop signal on, and waits for the command', () => {

@@ -18,14 +18,15 @@ export const END_LINE = 'cdk8s-patterns: the command has ended\n';
 const DRAIN_SECONDS = 10;
 /**
  * A pod that ends with unread input resets its connection, which looks like a lost one. So the shell outlives the
- * command, passes the stop signal on, and reads the rest.
+ * command, passes the stop signal on, and reads the rest. Meanwhile it keeps both outputs open, whose end would end
+ * the connection too.
  */
 const SUPERVISE = [
   'exec 3<&0; exec "$@" <&3 3<&- & cdk8s_run=$!',
   'trap \'kill $cdk8s_run; wait $cdk8s_run; exit $?\' TERM INT QUIT',
   'wait $cdk8s_run; set -- $?',
-  `echo '${END_LINE.trim()}' >&2; exec > /dev/null 2>&1`,
-  `cat <&3 & cdk8s_run=$!; { sleep ${DRAIN_SECONDS}; kill $cdk8s_run; } & wait $cdk8s_run; exit $1`,
+  `echo '${END_LINE.trim()}' >&2; exec 4>&1 5>&2 > /dev/null 2>&1`,
+  `cat <&3 & cdk8s_run=$!; { sleep ${DRAIN_SECONDS}; kill $cdk8s_run; } 4>&- 5>&- & wait $cdk8s_run; exit $1`,
 ];
 
 /** Returns a process that starts only when a client has attached, because a client gets no earlier output. */

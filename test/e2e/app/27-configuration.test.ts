@@ -37,7 +37,7 @@ const applyWorkers = (settings: Settings): Promise<string> => applyWith((shop) =
     'of-folder': { files: { '/etc/secret': FileSource.secretFolder(secret) } },
     'of-none': {},
   };
-  const idle = { image: LOAD_IMAGE, pull: PULL, command: ['node', '-e', 'process.on("SIGTERM", () => process.exit()); setInterval(() => {}, 1e6)'] };
+  const idle = { image: LOAD_IMAGE, imagePull: PULL, command: ['node', '-e', 'process.on("SIGTERM", () => process.exit()); setInterval(() => {}, 1e6)'] };
   Object.entries(uses).forEach(([name, use]) => new Worker(shop, name, { ...idle, replicas: 1, resources: { cpu: '10m' }, ...use }));
 });
 

@@ -42,14 +42,14 @@ describe('network policies for additional ports and for foreign workloads', () =
   beforeAll(async () => {
     await applyWith((shop) => {
       const several = new StatelessWebApp(shop, 'several', {
-        image: LOAD_IMAGE, pull: PULL, command: listen(8080, 9090, 7946), port: 8080, replicas: 1, health: Health.none('a test of ports'),
-        ports: [Port.http('metrics', 9090), Port.tcp('peers', 7946, { amongPods: true })],
+        image: LOAD_IMAGE, imagePull: PULL, command: listen(8080, 9090, 7946), port: 8080, replicas: 1, health: Health.none('a test of ports'),
+        ports: [Port.http('metrics', 9090), Port.tcp('peers', 7946, { internal: true })],
       });
-      new Worker(shop, 'probed', { image: LOAD_IMAGE, pull: PULL, command: listen(8081), replicas: 1, ports: [Port.http('health', 8081)] });
+      new Worker(shop, 'probed', { image: LOAD_IMAGE, imagePull: PULL, command: listen(8081), replicas: 1, ports: [Port.http('health', 8081)] });
       const foreign = ForeignWorkload.of(foreignObject(shop));
       foreign.connectTo(shop.orders.database('orders'));
       PatternDefaults.of(shop).acknowledge('blocked-address', 'the foreign pods need only the database');
-      const visitor = new Worker(shop, 'visitor', { image: LOAD_IMAGE, pull: PULL, command: IDLE, replicas: 1 });
+      const visitor = new Worker(shop, 'visitor', { image: LOAD_IMAGE, imagePull: PULL, command: IDLE, replicas: 1 });
       visitor.connectTo(several);
       visitor.connectTo(several.port('metrics'));
       visitor.connectTo(Connection.http({ host: 'foreign', pods: foreign.pods, podPort: 3000 }));

@@ -28,7 +28,7 @@ describe('StaticSite', () => {
   beforeAll(async () => {
     await applyWith((shop) => {
       const site = new StaticSite(shop, 'site', {
-        image: IMAGE, folder: FOLDER, pull: PULL, replicas: 1, singlePage: true, cacheForever: ['/app.js', '/assets/'],
+        image: IMAGE, folder: FOLDER, imagePull: PULL, replicas: 1, singlePage: true, cacheForever: ['/app.js', '/assets/'],
         redirects: { '/old': '/new' }, files: { [`${FOLDER}/assets/logo.svg`]: FileSource.text('<svg xmlns="http://www.w3.org/2000/svg"/>') },
       });
       site.networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), [8080]);

@@ -17,7 +17,7 @@ const KINDS = 'deployments,jobs,cronjobs,pods,services,poddisruptionbudgets,netw
 interface Program {
   readonly image: string;
   readonly command: string[];
-  readonly pull: ImagePull;
+  readonly imagePull: ImagePull;
   readonly files: { [path: string]: FileSource };
 }
 
@@ -30,7 +30,7 @@ export function program(file: string, ...args: string[]): Program {
   return {
     image: LOAD_IMAGE,
     command: ['node', `${FOLDER}/${file}`, ...args],
-    pull: PULL,
+    imagePull: PULL,
     files: { [`${FOLDER}/${file}`]: text(file), [`${FOLDER}/orders.js`]: text('orders.js') },
   };
 }

@@ -80,8 +80,8 @@ export function fromLibrary(): string {
   const chart = new Chart(new App(), 'adopted', { namespace: NAMESPACE });
   PatternDefaults.of(chart).set({ strict: false });
   const program: ProgramProps = {
-    image: LOAD_IMAGE, pull: PULL, command: COMMAND, security: { user: USER }, env: { MODE },
-    lifecycle: { preStopSleep: Duration.seconds(5), drain: Duration.seconds(5) },
+    image: LOAD_IMAGE, imagePull: PULL, command: COMMAND, security: { user: USER }, env: { MODE },
+    lifecycle: { preStopSleep: Duration.seconds(5), shutdownTimeout: Duration.seconds(5) },
     resources: { cpu: '100m', memory: Size.mebibytes(256) },
   };
   const health = Health.single('/', { period: Duration.seconds(2), timeout: Duration.seconds(5) });

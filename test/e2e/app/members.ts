@@ -39,7 +39,7 @@ function synth(name: string, { members = 3, version = '1', order }: MembersOptio
     env: { VERSION: version },
     members,
     podManagementPolicy: order,
-    ports: [Port.http('http', 8080), Port.tcp('peers', 7000, { amongPods: true })],
+    ports: [Port.http('http', 8080), Port.tcp('peers', 7000, { internal: true })],
     health: Health.of({ readiness: Probe.http('/readyz', { period: Duration.seconds(1) }), liveness: Probe.http('/healthz') }),
     updateStrategy: UpdateStrategy.rolling({ minReady: Duration.seconds(1) }),
     volumes: { '/data': Volume.perPod(Size.gibibytes(1)) },

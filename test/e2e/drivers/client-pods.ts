@@ -34,7 +34,7 @@ export interface ClientPod {
   readonly command: string[];
   readonly image?: string;
   readonly env?: Record<string, string>;
-  /** Off by default, unlike in the edition. */
+  /** Off by default, unlike in the library. */
   readonly proxy?: boolean;
   readonly pooled?: boolean;
 }

@@ -29,7 +29,7 @@ node_modules/
 ${PERSONAL_FILE}
 
 # Dumps and secrets. Add a file of seeds with git add --force.
-*.sql
+/*.sql
 *.sql.gz
 *.dump
 .env

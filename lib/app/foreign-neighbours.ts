@@ -1,8 +1,8 @@
-import { ApiObject } from 'cdk8s';
+import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { KubeObject, containersOf, selects } from '../analysis/objects';
-import { isEmitted } from '../core/manifest';
 import { templateOf } from '../workload';
+import { leadsTo, ownObjects, ownRoutes } from './own-routes';
 
 /** A port at which the pods of a foreign workload accept connections. */
 export interface ServedPort {
@@ -12,8 +12,6 @@ export interface ServedPort {
   readonly publishedBy?: string;
 }
 
-/** Ingress, the routes of the Gateway API and of OpenShift, and Traefik's IngressRoute. */
-const ROUTE = /^Ingress$|Route(TCP|UDP)?$/;
 const WORKLOAD = /^(CronJob|DaemonSet|Deployment|Job|Pod|Rollout|StatefulSet)$/;
 
 /** Finds the user's own objects around a foreign workload. They can change until the synthesis, so it keeps nothing. */
@@ -27,7 +25,7 @@ export class ForeignNeighbours {
 
   /** Whether the app has another workload that the library didn't create. */
   public get hasOtherWorkloads(): boolean {
-    return this.ownObjects(WORKLOAD).some((other) => other !== this.object);
+    return ownObjects(this.object, WORKLOAD).some((other) => other !== this.object);
   }
 
   /** Whether a selector matches the pods. */
@@ -58,31 +56,18 @@ export class ForeignNeighbours {
     return [...new Map(all.map((one) => [`${one.port}/${one.protocol}`, one])).values()];
   }
 
-  private publisherOf({ metadata: { name, namespace }, spec }: KubeObject, port: k8s.ServicePort): string | undefined {
+  private publisherOf(service: KubeObject, port: k8s.ServicePort): string | undefined {
+    const { metadata: { name }, spec } = service;
     if (['LoadBalancer', 'NodePort'].includes(spec.type) || spec.externalIPs?.length > 0) {
       return `Service ${name}`;
     }
-    const route = this.ownObjects(ROUTE).find((one) => backendsIn(one.toJson().spec).some((backend) => {
-      const named = backend.port?.number ?? backend.port?.name ?? backend.port ?? port.port;
-      return backend.name === name && (backend.namespace ?? one.metadata.namespace) === namespace
-        && [port.port, port.name].includes(named);
-    }));
+    const route = ownRoutes(this.object).find((one) => leadsTo(one, service, port));
     return route && `${route.kind} ${route.name}`;
   }
 
   private inNamespace(kind: RegExp): KubeObject[] {
-    return this.ownObjects(kind).filter(({ metadata }) => metadata.namespace === this.object.metadata.namespace)
+    return ownObjects(this.object, kind)
+      .filter(({ metadata }) => metadata.namespace === this.object.metadata.namespace)
       .map((one) => one.toJson());
   }
-
-  private ownObjects(kind: RegExp): ApiObject[] {
-    return this.object.node.root.node.findAll().filter(ApiObject.isApiObject)
-      .filter((one) => kind.test(one.kind) && !isEmitted(one));
-  }
-}
-
-/** Returns the references to Services in the `spec` of an Ingress or a route. */
-function backendsIn(value: unknown): any[] {
-  return Object.entries(typeof value === 'object' ? value ?? {} : {}).flatMap(([key, inner]) =>
-    ['service', 'services', 'backendRefs', 'to', 'alternateBackends'].includes(key) ? inner : backendsIn(inner));
 }

@@ -12,6 +12,7 @@ import {
   resolveScale, scaleExemptions,
 } from '../workload';
 import { warnOfDefaultProbes } from './known-images';
+import { checkOwnRoutes } from './own-routes';
 import { Program } from './program';
 import type { ProgramProps } from './program-props';
 
@@ -201,6 +202,9 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = props.expose?._emit(this, {
       name: this.name, labels: this.labels, service, serviceObject: this.service, networkPolicy: this.networkPolicy,
     }) ?? {});
+    if (props.expose === undefined) {
+      checkOwnRoutes({ app: this, service: this.service, policy: this.networkPolicy });
+    }
     this.autoscaler ??= scale.eventScaling && emitEventScaling(this, pods, scale.eventScaling);
     emitVerticalScaling(this, this.deployment, program.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports: service.ports, networkPolicy: this.networkPolicy });

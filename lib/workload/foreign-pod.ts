@@ -40,6 +40,11 @@ export class ForeignPod implements BoundPod, GatedPod {
     this.check = new Check(scope);
   }
 
+  /** That of the first container that gets the bindings. */
+  public get image(): string | undefined {
+    return this.selectedContainers(this.read())[0]?.image;
+  }
+
   /** The volumes that were added. */
   public get volumeNames(): string[] {
     return this.volumes.map(({ name }) => name);

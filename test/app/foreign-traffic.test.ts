@@ -2,7 +2,7 @@ import { ApiObject, Chart, Cron } from 'cdk8s';
 import * as kplus from 'cdk8s-plus-28';
 import { Connection, ForeignWorkload, IngressController, Peer } from '../../lib';
 import { networkOf, reaches } from '../../lib/analysis/reachability';
-import { aChart, aDatabase, aWorker, objectOf, objectsOf, warningsOf } from '../given';
+import { aChart, aDatabase, aLenientChart, aMigration, aWebApp, aWorker, objectOf, objectsOf, warningsOf } from '../given';
 
 const containers = (more = {}) => [{ image: 'ghcr.io/acme/reports:2.0.0', portNumber: 3000, ...more }];
 const aDeployment = (chart: Chart, name = 'reports', more = {}) =>
@@ -142,4 +142,35 @@ describe('a foreign workload gets a warning', () => {
 
     expect(warningsAfter(chart)).toEqual([expect.stringContaining(warning)]);
   });
+});
+
+describe('an Ingress of the user', () => {
+  const warningsFor = (name: string, prepare: (app: any) => unknown = () => {}) => warningsOf(() => {
+    const chart = aChart();
+    aWebApp(chart, {}, 'other');
+    prepare(aWebApp(chart));
+    object(chart, 'networking.k8s.io/v1', 'Ingress', { defaultBackend: { service: { name, port: { number: 80 } } } });
+    objectsOf(chart);
+  });
+
+  test('is reported if it leads to a web app that admits no controller', () => {
+    expect(warningsFor('api')).toEqual([expect.stringMatching(/shop\/api.*your Ingress public leads to it/)]);
+  });
+
+  test('passes if the app admits one, or if it leads elsewhere', () => {
+    const allow = (app) => app.networkPolicy.allowFrom(Peer.pods({ app: 'proxy' }, 'edge'), [8080]);
+
+    expect([warningsFor('api', allow), warningsFor('reports')]).toEqual([[], []]);
+  });
+});
+
+test.each([['1.9.0', 1], ['2.0.0', 0]])('a migration %s before a foreign workload has %i warnings', (tag, count) => {
+  const warnings = warningsOf(() => {
+    const chart = aLenientChart();
+    const before = [foreignOf(aDeployment(chart))];
+    aMigration(chart, { image: `ghcr.io/acme/reports:${tag}`, before }).connectTo(aDatabase(chart));
+    objectsOf(chart);
+  });
+
+  expect(warnings.filter((line) => line.includes('may start without its migrations'))).toHaveLength(count);
 });

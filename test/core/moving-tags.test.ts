@@ -7,7 +7,7 @@ const imageOf = (tag: string) => objectOf(aWebApp(aChart(), { image: `acme/shop:
 describe('the tag of an image', () => {
   test.each([
     'latest', 'main', 'master', 'stable', 'edge', 'nightly', 'develop', 'production', 'lts', 'Stable', 'alpine',
-    'stable-alpine3.20', 'latest-pg17', 'main-arm64', 'bookworm-slim', 'main-debug',
+    'stable-alpine3.20', 'latest-pg17', 'main-arm64', 'bookworm-slim', 'main-debug', 'undefined', 'null',
   ])('needs a digest if it moves: %s', (tag) => {
     expect(() => imageOf(tag)).toThrow(`image must not use the tag '${tag}', which can point to a different image`);
     expect(imageOf(`${tag}${DIGEST}`)).toBe(`acme/shop:${tag}${DIGEST}`);

@@ -1,6 +1,7 @@
-/** The names of branches, channels and stages. */
+/** The names of branches, channels and stages, and what a variable without a value leaves in a template. */
 const CHANNELS = `alpha beta canary current dev develop development edge head insiders latest local lts main mainline
-  master next nightly preview prod production rc release rolling snapshot stable staging testing tip trunk unstable`
+  master next nightly preview prod production rc release rolling snapshot stable staging testing tip trunk unstable
+  null undefined`
   .split(/\s+/);
 /** The base, the runtime or the architecture of an image. Its version isn't that of the program. */
 const VARIANTS = `alpine amd apache arm bookworm bullseye debian distroless fpm jammy jdk jre management noble pg php

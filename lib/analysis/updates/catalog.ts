@@ -61,7 +61,7 @@ export const RULES = {
   'job-runs': rule('recreate', 'note', 'A Job is created, and runs'),
   'restart': rule('restart', 'note', 'Pods are replaced in a rolling update'),
   'simultaneous-restarts': rule('restart', 'note', 'Several databases, brokers or stores restart at the same time'),
-  'stopped-app-starts': rule('other', 'error', 'The apply starts an app that somebody has scaled to zero'),
+  'stopped-app-starts': rule('other', 'error', 'The apply starts an app that was scaled to zero manually'),
   'login-remains': rule('other', 'error', 'A user that leaves the props can still log in'),
   'restart-deferred': rule('other', 'note', 'Only future pods get the new template'),
   'config-reloaded': rule('other', 'note', 'Running pods get new configuration files'),

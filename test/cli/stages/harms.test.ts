@@ -65,7 +65,7 @@ describe('a checkout that is older than what runs', () => {
   });
 });
 
-test('a deploy starts no app that somebody has stopped, also after a yes, until that is allowed', async () => {
+test('a deploy starts no app that was stopped manually, also after a yes, until that is allowed', async () => {
   const { replicas } = app().spec;
   app().spec = { ...app().spec, replicas: 0 };
 

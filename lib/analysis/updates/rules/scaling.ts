@@ -37,7 +37,7 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
   } else if (from !== to && isAutoscaled(after, update.after)) {
     yield finding('replicas-reset', after, `the apply sets replicas from ${from} to ${to}, although an autoscaler manages it`, { field, solution: 'leave replicas out of the manifest' });
   } else if (from === 0 && to > 0 && change.applied.spec?.replicas !== 0 && !isOfMembers(after) && !isController(after)) {
-    yield finding('stopped-app-starts', after, `somebody has scaled it to zero, as for a repair of its data, and the apply starts it with ${to}`,
+    yield finding('stopped-app-starts', after, `it was scaled to zero manually, as for a repair of its data, and the apply starts it with ${to}`,
       { field, solution: 'wait until that work has ended, and then accept this finding' });
   } else if (from !== to) {
     yield to === 0

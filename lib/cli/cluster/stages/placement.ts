@@ -9,7 +9,7 @@ const LOOPBACK = /^https?:\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])(:\d+)?$
 
 /**
  * Returns the context that leads to the cluster of a stage, or else the likeliest one, which `checkCluster` judges.
- * It asks the chosen context, those with the stage's address, and the current one.
+ * It queries the chosen context, those with the stage's address, and the current one.
  */
 export async function contextOf(
   stage: ProjectStage, kubectl: Kubectl, contexts: Context[], namespace: string,

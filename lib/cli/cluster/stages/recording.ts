@@ -26,7 +26,7 @@ export function recordIdentity(stage: ProjectStage, context: Identified): void {
   }
 }
 
-/** Lets this checkout ask a context first. */
+/** Lets this checkout try a context first. */
 export function choose({ name, targets }: ProjectStage, context: Identified): void {
   targets.record(name, { servers: [context.server], context: context.name }, PERSONAL_FILE);
 }

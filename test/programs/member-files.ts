@@ -1,13 +1,16 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
-import { BrokerEngine, KeyValueEngine, KeyValueStore, MessageBroker, RabbitmqVersion, ValkeyPurpose, ValkeyVersion } from '../../lib';
+import {
+  BrokerEngine, KeyValueEngine, KeyValueStore, MessageBroker, PatternDefaults, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
+} from '../../lib';
 
 /** Prints the entries of the ConfigMaps that the members mount, and the controller's configuration, for local_servers.py. */
 const storage = { size: Size.gibibytes(1) };
 
 function render(create: (chart: Chart) => unknown): object {
   const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
+  PatternDefaults.of(chart).acknowledge('missing-backup', 'the tests configure their own');
   create(chart);
-  const objects = chart.toJson();
+  const objects = App.of(chart).charts.flatMap((one) => one.toJson());
   const volumes = JSON.stringify(objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec.volumes);
   const maps = objects.filter(({ kind }) => kind === 'ConfigMap');
   const mounted = maps.filter(({ metadata }) => volumes.includes(`"${metadata.name}"`));

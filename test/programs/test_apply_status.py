@@ -163,7 +163,8 @@ class Progress(unittest.TestCase):
             metadata = {'name': 'a', 'namespace': 'ns', 'annotations': annotations}
             with mock.patch.object(import_record.kube_api, 'call') as call:
                 import_record.update(bool(imported), metadata)
-            self.assertEqual(patches, [one.args[2]['metadata']['annotations'] for one in call.call_args_list])
+            self.assertEqual(patches, [{'cdk8s-patterns/' + key: value for key, value in one.args[2]['data'].items()}
+                                       for one in call.call_args_list])
             self.assertEqual((not patches, []), apply_progress.of_import({'imported': imported}, {'statefulset': metadata}))
 
     def test_an_import_has_to_reach_the_declared_phase(self):

@@ -108,8 +108,8 @@ class Loop(unittest.TestCase):
 
     def call(self, method, path, body=None, *_):
         name = path.rpartition('/')[2]
-        if name == 'status':
-            self.annotations.update(body['metadata']['annotations'])
+        if name == 'a-status':
+            self.annotations.update({'cdk8s-patterns/' + key: value for key, value in body['data'].items()})
         if 'persistentvolumeclaims' not in path:
             annotations = {**self.annotations, volume_expansion.ANNOTATION: json.dumps(self.declared)}
             return {'metadata': {'name': 'a', 'uid': 'u', 'annotations': annotations}, 'spec': {'replicas': self.members}}
@@ -201,12 +201,6 @@ class Loop(unittest.TestCase):
         self.assertRegex(self.loops(3), 'data-a-1 is outgrowing the 10Gi .*: raise storage.expansion.size to 15Gi')
         self.controller.expansion.config['scratch']['size'] = '15Gi'
         self.assertIsNone(self.loops(1))
-
-    def test_an_annotation_that_the_api_server_drops_is_an_error(self):
-        statefulset = {'metadata': {'name': 'a', 'uid': 'u'}}
-        self.controller.status.call = lambda *_: statefulset
-        self.controller.status.waiting(statefulset, 'a reason')
-        self.assertRaisesRegex(OSError, 'dropped .* cdk8s-patterns/why', self.controller.status.waiting, statefulset, 'a reason')
 
     def test_a_replaced_claim_and_a_late_claim_are_expanded(self):
         del self.claims['data-a-1']

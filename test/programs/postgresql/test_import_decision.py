@@ -153,8 +153,8 @@ class Import(unittest.TestCase):
         with mock.patch.object(importer.kube_api, 'call', side_effect=lambda _, path, body=None, *rest: body or {'metadata': {}}) as call:
             whole.report()
             whole.report()
-        self.assertEqual([{importer.STATUS: 'a: done\nb: waiting\nb: note'}, {importer.PHASE: 'waiting'}],
-                         [patch.args[2]['metadata']['annotations'] for patch in call.call_args_list[1:]])
+        self.assertEqual([{'import-status': 'a: done\nb: waiting\nb: note'}, {'import': 'waiting'}],
+                         [patch.args[2]['data'] for patch in call.call_args_list[1:]])
         self.assertRegex(whole.metrics(), '(?s)import_stalled 1\n.*import_lag_bytes 7\n')
 
     def test_a_restart_is_told_from_a_new_import(self):

@@ -44,15 +44,34 @@ export function olderCheckout({ name, targets: { folder } }: ProjectStage, histo
   }];
 }
 
-/** Returns the harm of manifests or an image that the latest rollback has taken back. */
-export function rolledBackVersion(next: Pick<Deploy, 'digest' | 'images'>, history: NumberedDeploy[]): Harm[] {
-  const { rollback, undone } = undoneIn(history) ?? {};
-  const newImages = next.images.map(String).filter((image) => !rollback?.images.map(String).includes(image));
-  const same = undone?.filter(({ digest, images }) => images.some((image) => newImages.includes(String(image)))
-    || (digest !== undefined && digest === next.digest && digest !== rollback!.digest)).at(-1);
+/** Returns the harm of manifests, an image or a setting that the latest rollback has taken back. */
+export function rolledBackVersion(
+  next: Pick<Deploy, 'digest' | 'images'>, history: NumberedDeploy[], stage?: ProjectStage,
+): Harm[] {
+  const { rollback, undone = [] } = undoneIn(history) ?? {};
+  const otherImages = ({ images }: Pick<Deploy, 'images'>): string[] =>
+    images.map(String).filter((image) => !rollback!.images.map(String).includes(image));
+  const returns = (one: NumberedDeploy): boolean => otherImages(one).length > 0
+    ? otherImages(next).some((image) => otherImages(one).includes(image))
+    : one.digest !== rollback!.digest && next.digest !== rollback!.digest
+      && (one.digest === next.digest || hasSettingsOf(one, rollback!, stage));
+  const same = undone.filter(returns).at(-1);
   return same === undefined ? [] : [{
     id: 'rolled-back-version',
-    message: `this is the version of the deploy ${same.number}, which the rollback ${rollback!.number} has taken back: `
+    message: `this has the change of the deploy ${same.number}, which the rollback ${rollback!.number} has taken back: `
       + 'revert or correct it first',
   }];
+}
+
+/** Whether the program has touched none of the lines by which it had differed from that of a rollback. */
+function hasSettingsOf(undone: Deploy, rollback: Deploy, stage?: ProjectStage): boolean {
+  const [good, bad] = [rollback, undone].map(({ revision }) => revision?.commit ?? '');
+  if (stage === undefined || ![good, bad].every((commit) => hasCommit(stage.targets.folder, commit))) {
+    return false;
+  }
+  const changedLines = (...range: string[]): string[] =>
+    git(stage.targets.folder, 'diff', '--no-color', '--no-ext-diff', '--unified=0', ...range, '--', ':(glob)*.ts')
+      ?.match(/^[-+](?![-+]{2} ).*/gm) ?? [];
+  const [change, reversal] = [changedLines(good, bad), changedLines('-R', bad)];
+  return change.length > 0 && !change.some((line) => reversal.includes(line));
 }

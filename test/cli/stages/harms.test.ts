@@ -41,6 +41,19 @@ describe('after a rollback', () => {
   });
 });
 
+test('a setting that was rolled back doesn\'t return with an unrelated commit, but with its correction', async () => {
+  const unrelated = (greeting: string) => program(1, greeting).replace('HOST = \'\'', 'HOST = \'!\'');
+  project.commit(program(1, 'bad'));
+  await project.expect('production deploy');
+  await project.expect('production rollback');
+
+  project.commit(unrelated('bad'));
+  await project.expect('production deploy', 2, '--allow rolled-back-version');
+  project.commit(unrelated('good'));
+  await project.expect('production deploy');
+  expect(running()).toBe('acme/api:1 good!');
+});
+
 describe('a checkout that is older than what runs', () => {
   beforeEach(async () => {
     // git records times in seconds

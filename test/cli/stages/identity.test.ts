@@ -21,7 +21,7 @@ describe.each([['all rights', []], ['those of a namespace', ['kube-system']]])('
     kubeconfig('spare', { spare: LIVE });
     tunnel('spare', SPARE);
 
-    await project.expect(`production ${line}`, 2, 'has the address of production, but another cluster');
+    await project.expect(`production ${line}`, 2, 'leads to another cluster than that of production');
     expect([...contacted]).toEqual([]);
   });
 
@@ -41,7 +41,7 @@ describe.each([['all rights', []], ['those of a namespace', ['kube-system']]])('
 
     kubeconfig('laptop');
     await project.expect('production status', 2, 'no context with that address');
-    await project.expect('production target --context mine', 0, 'this checkout now uses it');
+    await project.expect('production target --add --context mine', 0, 'this checkout now uses it');
     await project.expect('production deploy', 0, 'Up to date');
     expect(project.git('status', '--porcelain')).toBe('');
   });
@@ -78,7 +78,7 @@ describe('a target in the format of 3082c263', () => {
 
   test('refuses a cluster without its namespace, until target accepts it', async () => {
     loseNamespace();
-    await project.expect('production secrets set KEY --generate', 2, /a lost namespace.*target --context live/);
+    await project.expect('production secrets set KEY --generate', 2, /namespace was lost.*target --context live/);
 
     await project.expect('production target --context live');
     await project.expect('production deploy');

@@ -51,9 +51,9 @@ describe('a recorded stage', () => {
     });
 
   test.each([
-    ['production deploy --context spare', /runs on https:..live.invalid, not in .*production target --context spare/],
-    ['production logs api --context laptop', 'runs on'],
-    ['production kubectl delete pods --all --context=spare', 'runs on'],
+    ['production deploy --context spare', /leads to another cluster .*production target --context spare/],
+    ['production logs api --context laptop', 'another cluster'],
+    ['production kubectl delete pods --all --context=spare', 'another cluster'],
     ['production kubectl get pods -nother', 'leave out --namespace'],
     ['production kubectl get pods --server=https://spare.invalid', 'the context gives the cluster'],
     ['production status -n other', 'runs in the namespace shop-production'],
@@ -86,7 +86,7 @@ describe('a recorded stage', () => {
   test('refuses its folder of manifests on another cluster, and takes it on its own', async () => {
     const dist = project.synth('production');
 
-    expect(await cli(['deploy', dist])).toEqual({ code: 2, output: expect.stringContaining('production runs on') });
+    expect(await cli(['deploy', dist])).toEqual({ code: 2, output: expect.stringContaining('another cluster') });
     expect(contacted.size).toBe(0);
     expect(await cli(['deploy', dist, '--context=live']))
       .toEqual({ code: 0, output: expect.stringContaining('Up to date') });
@@ -108,7 +108,7 @@ describe('a recorded stage', () => {
     await project.expect('production status --context live', 2);
   });
 
-  test('takes a further address, also that of a pod', async () => {
+  test('needs no further address in its file, also in a pod', async () => {
     tunnel('spare', LIVE);
     await project.expect('production target --add --context spare');
     kubeconfig('', {});
@@ -118,7 +118,7 @@ describe('a recorded stage', () => {
 
     expect((await type('deploy')).output).toContain('Up to date');
     await type('target', '--add');
-    expect(targets().production.servers).toEqual([LIVE, SPARE, 'https://api.invalid']);
+    expect(targets().production.servers).toEqual([LIVE]);
   });
 
   test('is left alone by development, which is recorded outside of git, and survives a new port', async () => {

@@ -61,8 +61,8 @@ export function checkCluster(stage: ProjectStage, context: Identified): void {
   if (target !== undefined && !isOf(stage, context)) {
     const solution = stage.isNamed ? 'name its context with --context, or leave that out'
       : `use ${stage.command()}, which finds the context`;
-    const problem = hasAddress(target, context)
-      ? `${describeContext(context)} has the address of ${name}, but another cluster, or a lost namespace`
+    const problem = hasAddress(target, context) || isSame(target, context) === false
+      ? `${describeContext(context)} leads to another cluster than that of ${name}, or its namespace was lost`
       : `${name} runs on ${target.servers.join(' or ')}, not in ${describeContext(context)}`;
     throw new InputError(`${problem}: ${solution}. ${wayToAccept(stage, context)}`);
   }
@@ -123,5 +123,7 @@ function hasAddress(target: Target, { name, server }: Context): boolean {
 function wayToAccept(stage: ProjectStage, context?: Context): string {
   const command = stage.command('target', ...context ? flagsOf(context) : ['--context', 'NAME']);
   return context && context.name === undefined ? `If this pod is in that cluster, run ${command}`
-    : `If that is where the stage runs now, run ${command}`;
+    : context ? `Only to move the stage there, run ${command}`
+      : `For another address of that cluster, run ${stage.command('target', '--add', '--context', 'NAME')}, `
+        + 'and for a new cluster without --add';
 }

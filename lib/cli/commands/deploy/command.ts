@@ -65,7 +65,7 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
     }
     stopAt(invocation, [
       ...stage?.isNamed ? olderCheckout(stage, history) : [],
-      ...rolledBackVersion({ digest: cargo.provenance().digest, images: imagesIn(manifests) }, history),
+      ...rolledBackVersion({ digest: cargo.provenance().digest, images: imagesIn(manifests) }, history, stage),
     ]);
   };
   return release(await Site.open(invocation, session, { ...cargo, check }), invocation);

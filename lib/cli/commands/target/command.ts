@@ -10,7 +10,7 @@ export const command: Command = {
   details: 'With --context, it records that cluster, and the namespace that the program gives the stage.\n'
     + 'It changes nothing in a cluster.',
   options: {
-    add: { description: 'Keeps the recorded addresses, for a further address of the same cluster' },
+    add: { description: 'Takes a further address of the same cluster, and refuses another cluster' },
     ...CLUSTER_OPTIONS,
   },
   async run(invocation) {
@@ -47,7 +47,7 @@ async function accept(stage: ProjectStage, { options, warn }: Invocation): Promi
     throw new InputError(`${describeContext(context)} is another cluster than that of ${stage.name}, or has lost its `
       + 'namespace: to move the stage there, use --context without --add');
   }
-  if (isKnown && !options.add && namespace === (before.namespace ?? namespace)) {
+  if (isKnown && options.add) {
     recordIdentity(stage, context);
     choose(stage, context);
     warn(`${describeContext(context)} has the cluster of ${stage.name}, and this checkout now uses it`);
@@ -55,6 +55,9 @@ async function accept(stage: ProjectStage, { options, warn }: Invocation): Promi
   }
   const dropped = options.add ? [] : before?.servers.filter((server) => server !== context.server) ?? [];
   record(stage, context, namespace, options.add ? before : undefined);
+  if (isKnown === false) {
+    warn(`${stage.name} has another cluster now, or a new namespace. To take that back, restore the file`);
+  }
   if (dropped.length > 0) {
     warn(`${stage.name} no longer runs on ${dropped.join(' or ')}. Nothing was deleted there`);
   }

@@ -74,7 +74,7 @@ MUTATIONS = [
              script='keys_without_a_record'),
     Mutation('a primary records data that is only in its memory', 'upkeep.py', 'was_stored or server.is_stored(info)', 'True',
              script='promotion_before_the_rewrite'),
-    Mutation('replicas wait for a primary that cannot load its files', 'start_rule.py', "status.get('start_fails')", 'False',
+    Mutation('replicas wait for a primary that cannot load its files', 'start_rule.py', "status['start_fails']", 'False',
              script='damaged_last_primary', invariant='expectation'),
     Mutation('a damaged primary is awaited like an absent one', 'start_rule.py', ' and not group.peers.get(name) and', ' and',
              script='damaged_last_primary', invariant='expectation'),

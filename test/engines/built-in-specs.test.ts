@@ -39,6 +39,9 @@ class AsCustomEngine extends Engine {
 const withoutFirstBackup = (object: object) => JSON.stringify(object)
   .replace(/\\"onDemand\\": \{[^}]*\}|(?<=declaration":"|orders-controller-)\w+/g, '');
 
+/** The digest of the declaration covers them. */
+const OF_SYSCTLS = ['sysctls', 'cdk8s-patterns/declaration'];
+
 const tls = ServerTls.fromSecret(AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt']));
 
 describe.each(sampleOf<[string, EngineSample, Engine]>([
@@ -54,7 +57,8 @@ describe.each(sampleOf<[string, EngineSample, Engine]>([
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aLenientChart(), props))
     .filter(({ kind, metadata }) => !['Deployment', 'CronJob', 'ReplicaSet'].includes(kind) && !metadata.name.includes('-programs-'))
     .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom))
-    .map((object) => JSON.parse(JSON.stringify(object, (key, value) => key === 'sysctls' ? undefined : value)))
+    .map((object) => JSON.parse(JSON.stringify(object,
+      (key, value) => sample === MYSQL && OF_SYSCTLS.includes(key) ? undefined : value)))
     .map((object) => props.backup ? withoutFirstBackup(object) : object);
 
   test('has no findings', () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'fs';
 import { Targets } from '../../lib/cli/cluster/stages/targets';
-import { parseDotenv } from '../../lib/cli/commands/secrets/dotenv';
+import { variablesOfFile } from '../../lib/cli/commands/secrets/variable-file';
 import { samplePath } from './samples';
 
 describe('the files that 3082c263 has written', () => {
@@ -16,7 +16,7 @@ describe('the files that 3082c263 has written', () => {
   });
 
   test('give a Secret the values that secrets get has copied', () => {
-    const values = parseDotenv(readFileSync(samplePath('3082c263/secrets-get.txt')));
+    const values = variablesOfFile(readFileSync(samplePath('3082c263/secrets-get.txt')));
 
     expect(Object.fromEntries([...values].map(([key, value]) => [key, value.toString()]))).toEqual({
       'passphrase': 'new pa#ss "Müller"\nold \'one\' ',

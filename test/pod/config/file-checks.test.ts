@@ -8,7 +8,8 @@ import { podOf } from '../given';
 const warn = jest.spyOn(console, 'warn').mockImplementation();
 beforeEach(() => warn.mockClear());
 
-const withFile = (path: string, text: string, noSecrets = {}) => () => aWorker(aLenientChart(), { files: { [path]: FileSource.text(text) }, noSecrets });
+const withFile = (path: string, text: string, noSecrets = {}) => () =>
+  aWorker(aLenientChart(), { files: { [path]: FileSource.text(text) }, noSecrets });
 
 describe('the check for secrets in files', () => {
   test.each([

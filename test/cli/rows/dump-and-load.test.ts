@@ -53,6 +53,22 @@ describeWithServers('a command on data', (pair) => {
     expect(items()).toBe('1 2');
   });
 
+  test.each([
+    ['lacks a table', ITEMS],
+    ['has only the schema', `${ITEMS} delete from items; create table notes (id int primary key);`],
+  ])('load replaces no tables with rows by a dump that %s', async (_, content) => {
+    pair.setUp(content, '');
+    const wrong = await dumped();
+    pair.live.empty();
+    await loaded(`${ITEMS} create table notes (id int primary key); insert into notes values (1);`);
+
+    await expect(loaded(wrong, { replace: true }))
+      .rejects.toThrow(/notes.*Nothing was changed.*--allow emptied-tables$/);
+    expect([items(), pair.live.sql('select id from notes;')]).toEqual(['1 2', '1']);
+    await loaded(wrong, { replace: true, allow: ['emptied-tables'] });
+    expect(items()).toBe(content === ITEMS ? '1 2' : '');
+  });
+
   test.each([true, false])('a load can be repeated after a stop at any call, with --replace: %s', async (replace) => {
     pair.setUp(`${ITEMS} create view recent as select * from items; create table long_texts (t text);
       insert into long_texts values (repeat('a', 60000));`, '');

@@ -5,6 +5,8 @@ const MESSAGES = {
     `the script can delete or overwrite data of ${place}, first with ${detail}: check that it is meant for this one`,
   'unproven-input': (place: string) => 'the input doesn\'t end with the last line of a dump program, so it may be '
     + `cut short, and --replace drops all tables of ${place}: load a whole dump`,
+  'emptied-tables': (place: string, detail: string) =>
+    `the input has no rows for tables that have some in ${place}, such as ${detail}: check that it is the right file`,
   'left-out-rows': (_: string, detail: string) =>
     `the input has rows of ${detail}, to which the owner can't write: dump without them, and add them in shell`,
   'changed-values': (_: string, detail: string) =>
@@ -37,6 +39,7 @@ export class LoadGuard {
     const applies: Record<LoadHarm, boolean> = {
       'destructive-script': hasData && !replace,
       'unproven-input': hasData && replace === true,
+      'emptied-tables': hasData && replace === true,
       'left-out-rows': !target.isDisposable,
       'changed-values': true,
     };

@@ -63,8 +63,9 @@ async function runProgram(
   const [advice, shown] = [new Set<string>(), new Set<string>()];
   const harms: string[] = [];
   const onErrorLine = (line: string): void => {
-    if (line.startsWith(HARM_LINE)) {
-      harms.push(line);
+    if (line.includes(HARM_LINE)) {
+      // psql writes the level of a message before it
+      harms.push(line.slice(line.indexOf(HARM_LINE)));
     } else if (!shown.has(line)) {
       warn(line);
     }

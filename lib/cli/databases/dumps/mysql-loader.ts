@@ -120,10 +120,14 @@ async function* contentOf(file: FileHandle): AsyncGenerator<Buffer> {
 function programOf(text: string, sql: AsyncIterable<Buffer>, settings: LoadSettings): Program {
   const { database: { name, owner }, password, replace, guard, query } = settings;
   const exact = guard.stopsAt.includes('changed-values') ? 'exact' : '';
+  const keepsRows = guard.stopsAt.includes('emptied-tables') ? 'keep' : '';
   const quoted = `\`${name.replace(/`/g, '``')}\``;
   const inGrants = quoted.replace(/_/g, '\\_');
   return {
-    command: ['sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : '', exact],
+    command: [
+      'sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : '', exact,
+      keepsRows,
+    ],
     input: (async function* () {
       // a policy for passwords may require all kinds of characters
       yield `${password}\nAa1-${randomBytes(14).toString('hex')}\n`;

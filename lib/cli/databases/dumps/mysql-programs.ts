@@ -2,6 +2,7 @@
 // The first lines of their input are the password of the owner, and a random one for a temporary user.
 // Their arguments are the database, its owner, and the database as a statement and as SHOW GRANTS write it.
 // With a sixth argument, a value that the server changes fails a load into the temporary database.
+// With a seventh, so does a table that would lose all of its rows.
 import { HARM_LINE } from './load-guard';
 import { UNCHANGED } from './loader';
 import { LOADED } from './mysql-script';
@@ -62,6 +63,9 @@ client "$owner" "$password" "$database" --execute='show grants' < /dev/null | gr
   grep -vF -e "ON $3." -e "ON $4." | sed "s/ TO .*/ TO $stage@localhost;/" | client root "$superuser" mysql`;
 
 const VIEWS = 'select table_name from information_schema.views where table_schema = database() order by 1';
+/** Writes the statements that print the name of each table with a row. */
+const FILLED = `select concat('select ', quote(table_name), ' from ', sys.quote_identifier(table_name), ' limit 1;')
+  from information_schema.tables where table_schema = database() and table_type = 'BASE TABLE' order by 1`;
 /** A table with a trigger can't move to another database. */
 const DROP_TRIGGERS = `select concat('drop trigger ', sys.quote_identifier(trigger_name), ';')
   from information_schema.triggers where trigger_schema = database()`;
@@ -90,6 +94,12 @@ select concat('alter table ', child, ' drop foreign key ', name, '; alter table 
  */
 export const LOAD_BESIDE = `${STAGE}
 run $stage "$secret" $stage || fail
+if [ -n "$7" ]; then
+  filled() { statements=$(root "$1" "${FILLED}") && root "$1" "$statements"; }
+  before=$(filled "$database") && after=$(filled $stage) || fail
+  emptied=$(printf '%s\\n' "$before" | grep -vxF -e "$after" | awk '$0 && n++ < 5 { printf "%s%s", s, $0; s = ", " }')
+  [ -z "$emptied" ] || { printf '%s\\n' "${HARM_LINE}emptied-tables: $emptied" >&2; fail; }
+fi
 programs=$(dump --no-create-info --routines --events $stage) && names=$(root $stage "${VIEWS}") || fail
 views=$([ -z "$names" ] || printf '%s\\n' "$names" | {
   set --; while IFS= read -r name; do set -- "$@" "$name"; done; dump --skip-triggers -- $stage "$@"; }) || fail

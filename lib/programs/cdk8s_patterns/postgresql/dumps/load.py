@@ -7,6 +7,7 @@ import subprocess
 import sys
 from typing import Any, Iterable
 
+from . import emptied_tables
 from .adaptation import Adaptation
 from .extensions import MEMBERS, Extensions
 from .formats import BUFFER_BYTES, InvalidDump, Unframed, sql_of
@@ -73,18 +74,20 @@ def main(settings: dict, stream: Any) -> int:
     is_in_place = settings['hasTables'] and not settings['replace']
     in_place = settings['database'].encode() if is_in_place else None
     adaptation = Adaptation(protected, Extensions(members), in_place, settings['stopsAt'])
+    keeps_rows = 'emptied-tables' in settings['stopsAt']
+    before, after = (emptied_tables.BEFORE, emptied_tables.AFTER) if keeps_rows else (b'', b'')
     psql: Any = subprocess.Popen([*PSQL, '--output=/dev/null'], env=environment, stdin=subprocess.PIPE,
                                  bufsize=BUFFER_BYTES)
     try:
         with sql_of(io.BufferedReader(Unframed(stream), BUFFER_BYTES)) as sql:
-            first = restriction() + BEGIN + (EMPTY if settings['replace'] else b'')
+            first = restriction() + BEGIN + before + (EMPTY if settings['replace'] else b'')
             send(psql.stdin, first, adaptation.of(Script(sql)))
     except (InvalidDump, BrokenPipeError) as error:
         # psql has printed its own error
         return report(UNCHANGED, *[str(error)] * isinstance(error, InvalidDump))
     else:
         with contextlib.suppress(BrokenPipeError):
-            psql.stdin.write((b'' if is_in_place else ANALYZE) + b'commit;\n')
+            psql.stdin.write(after + (b'' if is_in_place else ANALYZE) + b'commit;\n')
             psql.stdin.close()
         code = psql.wait()
     finally:

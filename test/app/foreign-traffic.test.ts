@@ -2,7 +2,9 @@ import { ApiObject, Chart, Cron } from 'cdk8s';
 import * as kplus from 'cdk8s-plus-28';
 import { Connection, ForeignWorkload, IngressController, Peer } from '../../lib';
 import { networkOf, reaches } from '../../lib/analysis/reachability';
-import { aChart, aDatabase, aLenientChart, aMigration, aWebApp, aWorker, objectOf, objectsOf, warningsOf } from '../given';
+import {
+  aChart, aDatabase, aLenientChart, aMigration, aWebApp, aWorker, objectOf, objectsOf, warningsOf,
+} from '../given';
 
 const containers = (more = {}) => [{ image: 'ghcr.io/acme/reports:2.0.0', portNumber: 3000, ...more }];
 const aDeployment = (chart: Chart, name = 'reports', more = {}) =>

@@ -162,7 +162,7 @@ describe('load', () => {
 
   test('takes the dump of another kind of server twice, also on standard input', async () => {
     await developer.succeeds('cat > foreign', OF_ANOTHER_SERVER);
-    await developer.succeeds(`${LOAD} --replace foreign`);
+    await developer.succeeds(`${LOAD} --replace foreign --allow emptied-tables`);
     await sql('target', IS_MYSQL ? 'do 1' : 'alter extension citext set schema public');
 
     await developer.succeeds(`${LOAD} --replace < foreign`);

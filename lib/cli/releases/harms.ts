@@ -4,7 +4,9 @@ import type { Manifests } from '../manifests';
 import type { Harm } from '../terminal';
 import { committedAt, git, hasCommit } from './git';
 import type { Deploy, NumberedDeploy } from './history';
+import { imagesIn } from './images';
 import { shortCommit, undoneIn } from './past-deploys';
+import type { Cargo } from './site';
 
 /** The values of `--allow` beside the rules of `diff`. */
 export const RELEASE_HARMS = ['older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace'];
@@ -46,19 +48,23 @@ export function olderCheckout({ name, targets: { folder } }: ProjectStage, histo
 
 /** Returns the harm of manifests, an image or a setting that the latest rollback has taken back. */
 export function rolledBackVersion(
-  next: Pick<Deploy, 'digest' | 'images'>, history: NumberedDeploy[], stage?: ProjectStage,
+  cargo: Cargo, manifests: KubeObject[], history: NumberedDeploy[], stage?: ProjectStage,
 ): Harm[] {
   const { rollback, undone = [] } = undoneIn(history) ?? {};
+  if (rollback === undefined) {
+    return [];
+  }
+  const next = { digest: cargo.provenance().digest, images: imagesIn(manifests) };
   const otherImages = ({ images }: Pick<Deploy, 'images'>): string[] =>
-    images.map(String).filter((image) => !rollback!.images.map(String).includes(image));
+    images.map(String).filter((image) => !rollback.images.map(String).includes(image));
   const returns = (one: NumberedDeploy): boolean => otherImages(one).length > 0
     ? otherImages(next).some((image) => otherImages(one).includes(image))
-    : one.digest !== rollback!.digest && next.digest !== rollback!.digest
-      && (one.digest === next.digest || hasSettingsOf(one, rollback!, stage));
+    : one.digest !== rollback.digest && next.digest !== rollback.digest
+      && (one.digest === next.digest || hasSettingsOf(one, rollback, stage));
   const same = undone.filter(returns).at(-1);
   return same === undefined ? [] : [{
     id: 'rolled-back-version',
-    message: `this has the change of the deploy ${same.number}, which the rollback ${rollback!.number} has taken back: `
+    message: `this has the change of the deploy ${same.number}, which the rollback ${rollback.number} has taken back: `
       + 'revert or correct it first',
   }];
 }

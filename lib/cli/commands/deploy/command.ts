@@ -3,7 +3,7 @@ import {
 } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
-  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, imagesIn, misplaced,
+  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, misplaced,
   olderCheckout, provenanceOf, readSource, release, rolledBackVersion,
 } from '../../releases';
 import { Command, ExitCode, Invocation, stopAt } from '../../terminal';
@@ -65,7 +65,7 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
     }
     stopAt(invocation, [
       ...stage?.isNamed ? olderCheckout(stage, history) : [],
-      ...rolledBackVersion({ digest: cargo.provenance().digest, images: imagesIn(manifests) }, history, stage),
+      ...rolledBackVersion(cargo, manifests, history, stage),
     ]);
   };
   return release(await Site.open(invocation, session, { ...cargo, check }), invocation);

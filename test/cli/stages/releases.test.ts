@@ -156,6 +156,17 @@ describe('rollback', () => {
     expect(running()).toBe('acme/api:2 hello');
   });
 
+  test('returns to a deploy whose stored variables have an empty one', async () => {
+    await project.expect('production deploy');
+    project.commit(program(2));
+    await project.expect('production deploy');
+    const { data } = objects().get('Secret/shop-production/cdk8s-patterns-deploy')!;
+    data.history = encodedHistory(decodedHistory(data.history).map((one) => ({ ...one, variables: { HOST: '' } })));
+
+    await project.expect('production rollback');
+    expect(running()).toBe('acme/api:1 hello');
+  });
+
   test('gives a preview its host name, or asks for it', async () => {
     await project.expect('NAMESPACE=pr-1 HOST=.a IMAGE=acme/api:2 preview deploy --context live');
     await project.expect('NAMESPACE=pr-1 HOST=.a IMAGE=acme/api:3 preview deploy');

@@ -51,7 +51,13 @@ export class ProjectStage {
   /** The variables of this call. The namespace of a preview can also be given as an option. */
   public get variables(): Variables {
     const { namespace } = this.invocation.options;
-    return variablesIn({ ...process.env, ...this.name === PREVIEW && namespace && { NAMESPACE: namespace } });
+    const given = variablesIn({ ...process.env, ...this.name === PREVIEW && namespace && { NAMESPACE: namespace } });
+    // an empty one is the result of a failed step, and no wish for a default
+    const [name, value] = Object.entries(given).find(([, one]) => one.trim() === '') ?? [];
+    if (name !== undefined) {
+      throw new InputError(`the variable ${name} must have a value, got '${value}': set it, or unset it`);
+    }
+    return given;
   }
 
   /** Returns a command for this stage, as the user types it in the current folder. */

@@ -25,12 +25,8 @@ export class SynthesisError extends InputError {
   }
 }
 
-/** Returns those of VARIABLES that are set. An empty one is the result of a failed step, and no wish for a default. */
+/** Returns those of VARIABLES that are set. */
 export function variablesIn(all: { readonly [name: string]: string | undefined }): Variables {
-  const empty = VARIABLES.find((name) => all[name]?.trim() === '');
-  if (empty !== undefined) {
-    throw new InputError(`the variable ${empty} must have a value, got '${all[empty]}': set it, or unset it`);
-  }
   return Object.fromEntries(VARIABLES.filter((name) => all[name] !== undefined).map((name) => [name, all[name]]));
 }
 

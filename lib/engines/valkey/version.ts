@@ -2,10 +2,10 @@ import { Releases } from '..';
 
 /** A Valkey version, which selects the default image. */
 export class ValkeyVersion {
-  // newest releases on 2026-12-28: .ci/run warns when that is months ago
+  // newest releases on 2027-01-02: .ci/run warns when that is months ago
 
   /** Valkey 9.1. */
-  public static readonly V9_1 = ValkeyVersion.of('9.1.4');
+  public static readonly V9_1 = ValkeyVersion.of('9.1.5');
 
   /** Another release of a supported series: `9.1.3`. A series that is newer than the constants causes a warning. */
   public static of(version: string): ValkeyVersion {
@@ -13,7 +13,7 @@ export class ValkeyVersion {
   }
 
   private constructor(
-    /** Series and release: `9.1.4`. */
+    /** Series and release: `9.1.5`. */
     public readonly version: string,
   ) {}
 

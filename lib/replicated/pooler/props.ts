@@ -36,7 +36,7 @@ export interface CloudNativePgPooler {
    * The image of PgBouncer. A `ReplicatedDatabase` needs version 1.24 or newer, `bash` and `psql`.
    * Without `awk`, a client that is lost during a reply keeps its server connection until TCP gives up.
    *
-   * @default 'ghcr.io/cloudnative-pg/pgbouncer:1.26.1'
+   * @default 'ghcr.io/cloudnative-pg/pgbouncer:1.26.2'
    */
   readonly image?: string;
 

@@ -27,7 +27,7 @@ export const PGBOUNCER_USER = 998;
 export const POOLER_ROLE = '_pooler';
 /** In seconds. Both default to 15, which PgBouncer would add to the pause of a failover. */
 export const RECONNECT = { server_connect_timeout: '3', server_login_retry: '1' };
-const IMAGE = 'ghcr.io/cloudnative-pg/pgbouncer:1.26.1';
+const IMAGE = 'ghcr.io/cloudnative-pg/pgbouncer:1.26.2';
 const REPLICAS = 2;
 const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '1', memory: Size.mebibytes(256) };
 

@@ -9,7 +9,8 @@ import type { Server } from './servers';
 
 /**
  * Runs the command of an `exec` on this machine, with the paths of a local server. If the file `fault` has the number
- * of the call, that ends before it has begun, after a part of its input, or without its answer.
+ * of the call, that ends before it has begun, after a part of its input, without its answer, or while its program
+ * continues.
  */
 const KUBECTL = (server: Server) => `#!/bin/bash
 cd "$(dirname "$0")"
@@ -26,6 +27,7 @@ case $(cat fault) in
   "$call before") exit 1 ;;
   "$call within") head -c "$(cat bytes)" | answer "$@" > /dev/null 2>&1; exit 1 ;;
   "$call after") answer "$@" > /dev/null 2>&1 < <(timeout 2 cat); exit 1 ;;
+  "$call orphaned") timeout 1 cat > input; answer "$@" > /dev/null 2>&1 < input & exit 1 ;;
   *) answer "$@" ;;
 esac`;
 

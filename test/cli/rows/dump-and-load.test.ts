@@ -69,42 +69,119 @@ describeWithServers('a command on data', (pair) => {
     expect(items()).toBe(content === ITEMS ? '1 2' : '');
   });
 
-  test.each([true, false])('a load can be repeated after a stop at any call, with --replace: %s', async (replace) => {
-    pair.setUp(`${ITEMS} create view recent as select * from items; create table long_texts (t text);
-      insert into long_texts values (repeat('a', 60000));`, '');
-    const whole = await dumped();
-    const state = async () => (await written((file) => dump(podOf(pair.live), [], file, callWith())))
-      .replace(/^(-- Dump completed|\\(un)?restrict).*/gm, '') + pair.live.sql(isMysql ? 'show databases;' : '');
-    const reset = () => {
-      pair.live.empty();
-      pair.live.sql(replace ? 'create table items (id int primary key); create table old (id int primary key);' : '');
-    };
-    reset();
-    const [before, undisturbed] = [await state(), podOf(pair.live)];
-    const start = jest.spyOn(undisturbed.session.kubectl, 'start');
-    const run = jest.spyOn(undisturbed.session.kubectl, 'run');
-    await loaded(whole, { replace }, undisturbed);
-    const [expected, calls] = [await state(), start.mock.calls.length + run.mock.calls.length];
-    // the last call only reads, and the previous call has the input
-    const faults = [...Array.from({ length: calls }, (_, i) => `${i + 1} before`), `${calls - 1} within`,
-      `${calls - 1} after`];
-    const outcomes = new Set<string>();
+  test('load gives no advice to replace the tables for a script that has run before', async () => {
+    pair.setUp(ITEMS, '');
 
-    for (const fault of faults) {
-      reset();
-      const pod = podOf(pair.live);
+    await expect(loaded(ITEMS)).rejects.toThrow(/^(?!.*--replace).*The script may have run before/);
+  });
+
+  describe('an interrupted load', () => {
+    const LOG = 'create table log (id serial primary key, line text);';
+    const ENTRY = `insert into log (line) values ('${'a'.repeat(60000)}');`;
+    const entries = () => pair.live.sql('select count(*) from log;');
+    const MARKERS = isMysql ? 'mysql.cdk8s_patterns_loads' : 'cdk8s_patterns.loads';
+    const inMarkers = (sql: string) => pair.live.values(`${isMysql ? '' : '\\c postgres\n'}${sql};`).trim();
+    /** Returns the last message. Without faults, a load has 7 calls, and the fifth runs the input. */
+    const interrupted = async (text: string, fault: string, options = {}) => {
+      const [pod, lines] = [podOf(pair.live), [] as string[]];
       pod.interrupt(fault, 55_000);
-      await loaded(whole, { replace }, pod).catch(() => {});
-      const between = await state();
-      const repetition = await loaded(whole, { replace }).then(() => 'Loaded', ({ message }) => message);
+      await load(pod, Readable.from([Buffer.from(text)]), { options, warn: (line) => lines.push(line) })
+        .catch(({ message }) => lines.push(message));
+      return lines.at(-1);
+    };
 
-      outcomes.add(between);
-      expect([fault, await state()]).toEqual([fault, expected]);
-      // a database with tables takes no dump without --replace, even if they are those of the dump
-      expect(repetition).toMatch(!replace && between === expected ? /add --replace/ : /^Loaded$/);
+    test.each([
+      ['a dump', '', false],
+      ['a dump with --replace', 'create table items (id int primary key); create table old (id serial);', true],
+      ['a script', LOG, false],
+    ])('of %s is finished by a repetition, after a stop at any call', async (kind, existing, replace) => {
+      pair.setUp(`${ITEMS} create view recent as select * from items; ${LOG} ${ENTRY}`, '');
+      const text = kind === 'a script' ? ENTRY : await dumped();
+      const state = async () => (await written((file) => dump(podOf(pair.live), [], file, callWith())))
+        .replace(/^(-- Dump completed|\\(un)?restrict).*/gm, '') + pair.live.sql(isMysql ? 'show databases;' : '');
+      const reset = () => {
+        pair.live.empty();
+        pair.live.sql(existing);
+      };
+      reset();
+      const [before, undisturbed] = [await state(), podOf(pair.live)];
+      const spies = (['start', 'run'] as const).map((name) => jest.spyOn(undisturbed.session.kubectl, name));
+      await loaded(text, { replace }, undisturbed);
+      const [expected, calls] = [await state(), spies.flatMap(({ mock }) => mock.calls as unknown[]).length];
+      // the input is followed by a call that reads, and by the one that removes the marker
+      const faults = [...Array.from({ length: calls }, (_, i) => `${i + 1} before`), `${calls - 2} within`,
+        `${calls - 2} after`, `${calls} after`];
+      const unreported = new Set<string>();
+
+      for (const fault of faults) {
+        reset();
+        if (await interrupted(text, fault, { replace }) !== 'Loaded.') {
+          unreported.add(await state());
+          await loaded(text, { replace });
+        }
+
+        expect([fault, await state(), inMarkers(`select count(*) from ${MARKERS}`)]).toEqual([fault, expected, '0']);
+      }
+
+      expect(unreported).toEqual(new Set([before, expected]));
+    });
+
+    test('is known only by its input, and only until it is repeated', async () => {
+      pair.setUp(LOG, '');
+      await interrupted(ENTRY, '5 after');
+      const counts = [entries()];
+
+      for (const text of [`${ENTRY}\n`, ENTRY, ENTRY]) {
+        await loaded(text);
+        counts.push(entries());
+      }
+
+      expect(counts).toEqual(['1', '2', '2', '3']);
+    });
+
+    test('that still runs in the pod is awaited', async () => {
+      const slow = `${ENTRY} select ${isMysql ? '' : 'pg_'}sleep(3);`;
+      pair.setUp(LOG, '');
+
+      expect(await interrupted(slow, '5 orphaned')).not.toBe('Loaded.');
+      expect(entries()).toBe('0');
+      await loaded(slow);
+
+      expect([entries(), inMarkers(`select count(*) from ${MARKERS}`)]).toEqual(['1', '0']);
+    });
+
+    test('stops a repetition after a day', async () => {
+      pair.setUp(LOG, '');
+      await interrupted(ENTRY, '5 after');
+      inMarkers(`update ${MARKERS} set at = at - ${isMysql ? 25 * 3600 : `interval '25 hours'`}`);
+
+      await expect(loaded(ENTRY)).rejects.toThrow(/at 20.* UTC.*Nothing was changed.*--allow repeated-load$/);
+      await loaded(ENTRY, { allow: ['repeated-load'] });
+      expect(entries()).toBe('2');
+    });
+
+    if (isMysql) {
+      test('stops a repetition if a change of the schema has committed a part', async () => {
+        const text = `insert into log (line) values ('a'); create table if not exists b (id int primary key); ${ENTRY}`;
+        pair.setUp(LOG, '');
+        // the rehearsal is one more call
+        await interrupted(text, '6 within');
+
+        await expect(loaded(text)).rejects.toThrow(/all of it or a part.*--allow repeated-load$/);
+        expect(entries()).toBe('1');
+      });
+    } else {
+      test('runs again if its commit has failed', async () => {
+        const text = 'insert into log values (1);';
+        pair.setUp(`${ITEMS} create table log (id int references items initially deferred);`, 'delete from items;');
+        await expect(loaded(text)).rejects.toThrow('has what it had before');
+        pair.live.sql('insert into items values (1);');
+
+        await loaded(text);
+
+        expect(entries()).toBe('1');
+      });
     }
-
-    expect(outcomes).toEqual(new Set([before, expected]));
   });
 
   if (isMysql) {

@@ -3,12 +3,12 @@ import { buffer } from 'stream/consumers';
 import { gzipSync } from 'zlib';
 import * as fc from 'fast-check';
 import { adapted } from '../../../lib/cli/databases/dumps/mysql-loader';
-import { LOADED, MysqlScript } from '../../../lib/cli/databases/dumps/mysql-script';
+import { COMMITTING, LOADED, MysqlScript } from '../../../lib/cli/databases/dumps/mysql-script';
 import { runs } from '../../sweep';
 
 const HEADER = '-- MySQL dump 10.13\n-- Host: localhost    Database: old\n';
 const TRAILER = '-- Dump completed on 2027-01-01\n';
-const END = `\nDELIMITER ;\nCOMMIT;\nSELECT '${LOADED}';\n`;
+const END = `\nDELIMITER ;\nSELECT '${COMMITTING}';\nCOMMIT;\nSELECT '${LOADED} 0f';\n`;
 const ROW_ID = ', `my_row_id` bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE, UNIQUE KEY (`my_row_id`)';
 
 /** Returns what MySQL's client gets before the end. */
@@ -16,7 +16,8 @@ async function sent(given: string | Buffer, size = 1000, script = new MysqlScrip
   const bytes = typeof given === 'string' ? Buffer.from(given, 'latin1') : given;
   const length = Math.ceil(bytes.length / size);
   const chunks = Readable.from(Array.from({ length }, (_, i) => bytes.subarray(i * size, (i + 1) * size)));
-  const input = { kind: 'dump' as const, hasHeader: true, chunks, compressions: typeof given === 'string' ? 0 : 1 };
+  const compressions = typeof given === 'string' ? 0 : 1;
+  const input = { kind: 'dump' as const, hasHeader: true, chunks, compressions, digest: () => '0f' };
   const text = (await buffer(Readable.from(adapted(script, input)))).toString('latin1');
   expect(text.endsWith(END)).toBe(true);
   return text.slice(0, -END.length);
@@ -154,7 +155,7 @@ test('an endless line is refused', async () => {
   const chunks = (async function* () {
     for (const chunk = Buffer.alloc(2 ** 24, 'x'); ;) yield chunk;
   })();
-  const input = { kind: 'script' as const, hasHeader: false, chunks, compressions: 0 };
+  const input = { kind: 'script' as const, hasHeader: false, chunks, compressions: 0, digest: () => '0f' };
 
   await expect(buffer(Readable.from(adapted(new MysqlScript('shop', false), input)))).rejects.toThrow('256 MiB');
 });

@@ -160,6 +160,33 @@ describe('load', () => {
     expect(await sql('target', `${IS_MYSQL ? '' : 'set role target;'} select * from seeds`)).toBe('1');
   });
 
+  test.each([['INT', 'before'], ['KILL', 'before'], ['KILL', 'after']])(
+    'runs a script once if it is repeated after SIG%s %s its commit', async (signal, when) => {
+      const [table, pause] = [`once_${signal}_${when}`.toLowerCase(), `select ${IS_MYSQL ? '' : 'pg_'}sleep(12)`];
+      const isPausing = IS_MYSQL ? `information_schema.processlist where info like 'select sleep%'`
+        : `pg_stat_activity where wait_event = 'PgSleep'`;
+      const asOwner = IS_MYSQL ? '' : 'set role target;';
+      const count = (): Promise<string> => sql('target', `select count(*) from ${table}`);
+      const until = (query: string): string =>
+        `until cli shell database --database target 2> /dev/null <<< "select 'seen' from ${query};" | grep seen; do
+          kill -0 $!; done`;
+      await sql('target', `${asOwner} create table ${table} (id serial primary key, n int)`);
+
+      // a stopped command doesn't learn of the commit
+      const first = await developer.sh(`echo 'insert into ${table} (n) values (1); ${pause};' > once
+        set -m; node "$E2E_CLI" load database once --database target -n ${NAMESPACE} &
+        ${until(isPausing)}
+        ${when === 'after' ? `kill -STOP $!; ${until(table)}` : ''}
+        kill -${signal} -$!; wait -f $!`);
+      const second = await developer.sh(`${LOAD} once`);
+
+      expect([first.code === 0, first.stderr.includes('Loaded.')]).toEqual([false, false]);
+      expect([second.code, second.stderr.includes('doesn\'t run again'), await count()])
+        .toEqual([0, signal === 'KILL', '1']);
+      await developer.succeeds(`${LOAD} once`);
+      expect(await count()).toBe('2');
+    });
+
   test('takes the dump of another kind of server twice, also on standard input', async () => {
     await developer.succeeds('cat > foreign', OF_ANOTHER_SERVER);
     await developer.succeeds(`${LOAD} --replace foreign --allow emptied-tables`);

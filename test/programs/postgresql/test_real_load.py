@@ -74,8 +74,8 @@ class RealLoad(unittest.TestCase):
     def load(self, dump, replace=True):
         has_tables = self.sql("select count(*) from pg_tables where schemaname = 'public'") != '0'
         settings = json.dumps({'database': 'shop', 'owner': 'shop', 'password': 'secret', 'replace': replace,
-                               'hasTables': has_tables, 'stopsAt': []})
-        frames = (b'%d\n%s' % (len(dump), dump) if dump else b'') + b'0\n'
+                               'hasTables': has_tables, 'stopsAt': [], 'writeMarker': 'set role none'})
+        frames = (b'%d\n%s' % (len(dump), dump) if dump else b'') + b'0\ndigest\n'
         done = subprocess.run([sys.executable, '-Bc', MAIN, settings], input=frames, env=self.environment,
                               capture_output=True, timeout=60)
         return {0: 'loaded', 3: 'unchanged'}.get(done.returncode), done.stderr.decode()

@@ -1,4 +1,5 @@
 /* eslint-disable no-control-regex -- formats are known by their first bytes */
+import { createHash } from 'crypto';
 import { constants, gunzipSync } from 'zlib';
 import { InputError } from '../../terminal';
 
@@ -52,6 +53,8 @@ export interface Input {
   readonly compressions: number;
   /** All of its bytes. */
   readonly chunks: AsyncIterable<Buffer>;
+  /** Returns the digest of its bytes, once all of them have been read. */
+  readonly digest: () => string;
 }
 
 /** Finds out what a source holds. Throws with the cause if the engine can't load that. */
@@ -61,9 +64,13 @@ export async function inputFrom(source: AsyncIterable<Buffer>, engine: string): 
   for (let next; head.length < HEAD_BYTES && !(next = await rest.next()).done;) {
     head = Buffer.concat([head, next.value]);
   }
+  const hash = createHash('sha256').update(head);
   const chunks = (async function* () {
     yield head;
-    yield* { [Symbol.asyncIterator]: () => rest };
+    for await (const chunk of { [Symbol.asyncIterator]: () => rest }) {
+      hash.update(chunk);
+      yield chunk;
+    }
   })();
   let [plain, compressions] = [head, 0];
   for (; plain.toString('latin1', 0, GZIP.length) === GZIP; compressions++) {
@@ -71,7 +78,7 @@ export async function inputFrom(source: AsyncIterable<Buffer>, engine: string): 
   }
   const text = plain.toString('latin1', 0, HEAD_BYTES).replace(/^\xef\xbb\xbf/, '');
   const hasHeader = PROGRAMS.some(({ header }) => header.test(text));
-  return { kind: kindOf(text, engine), hasHeader, compressions, chunks };
+  return { kind: kindOf(text, engine), hasHeader, compressions, chunks, digest: () => hash.copy().digest('hex') };
 }
 
 function beginningOf(compressed: Buffer): Buffer {

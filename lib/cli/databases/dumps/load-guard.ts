@@ -11,6 +11,8 @@ const MESSAGES = {
     `the input has rows of ${detail}, to which the owner can't write: dump without them, and add them in shell`,
   'changed-values': (_: string, detail: string) =>
     `MySQL would store other values than the input has, ${detail}: correct them, or the types of their columns`,
+  'repeated-load': (place: string, detail: string) => `a load of this same input didn't end properly at ${detail}, `
+    + `and ${place} may have all of it or a part: look at the data, and load only what is missing`,
 };
 
 /** The id of a harm that a load can do. */
@@ -42,6 +44,7 @@ export class LoadGuard {
       'emptied-tables': hasData && replace === true,
       'left-out-rows': !target.isDisposable,
       'changed-values': true,
+      'repeated-load': true,
     };
     this.pending = new Set(LOAD_HARMS.filter((id) => applies[id]));
   }

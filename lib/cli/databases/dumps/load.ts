@@ -5,11 +5,13 @@ import { InputError, Invocation, Terminal } from '../../terminal';
 import { runFed } from '../fed-program';
 import type { Database, Server } from '../server';
 import { outputOfClient, placeOf, requireChoice, sqlOf } from '../transfer';
-import { inputFrom } from './input';
+import { Input, inputFrom } from './input';
 import { HARM_LINE, LoadGuard } from './load-guard';
+import { LoadMarkers, Marker } from './load-markers';
 import { LoadProgram, Loader, UNCHANGED } from './loader';
 import { MYSQL_LOADER } from './mysql-loader';
 import { POSTGRESQL_LOADER } from './postgresql-loader';
+import { withSpool } from './spool';
 
 const LOADERS = { postgresql: POSTGRESQL_LOADER, mysql: MYSQL_LOADER };
 const AS_BEFORE = 'The database has what it had before';
@@ -34,27 +36,55 @@ async function loadFrom(server: Server, source: Readable, invocation: Call): Pro
   const [database, loader] = sqlOf<Loader>(server, 'a load', LOADERS);
   requireChoice(server, 'a load');
   const query = (sql: string): Promise<string> => outputOfClient(server, [...loader.queryArguments, sql]);
-  const [count, password, input] = await Promise.all([
-    query(loader.countTables), passwordOf(server, database), inputFrom(source, server.engine),
+  const markers = new LoadMarkers(server, loader.markers, warn);
+  const [[count, earlier], password, input] = await Promise.all([
+    markers.waitForRunningLoads().then(() => Promise.all([query(loader.countTables), markers.list()])),
+    passwordOf(server, database), inputFrom(source, server.engine),
   ]);
   const [hasTables, tables] = [count !== '0', count === '1' ? '1 table' : `${count} tables`];
-  if (hasTables && !replace && input.kind === 'dump') {
-    throw new InputError(`${placeOf(server)} has ${tables}: `
-      + 'add --replace to drop all of its tables, or load into an empty one. '
-      + 'To add the tables of an SQL dump to them, run it with shell --file, after a look at its DROP statements');
-  }
+  const isInPlace = hasTables && !replace;
   const target = { place: placeOf(server), hasTables, isDisposable: isDisposable(server.session) };
   const guard = new LoadGuard(invocation, target);
-  if (!input.hasHeader) {
-    guard.found('unproven-input');
+  const loadOnce = async (chunks: Input['chunks'], marker?: Marker): Promise<void> => {
+    if (marker?.isLoaded) {
+      warn(`an interrupted load has committed this same input to ${target.place} at ${marker.time}, `
+        + 'so it doesn\'t run again. The next load of it is a new one');
+      return;
+    }
+    if (isInPlace && input.kind === 'dump') {
+      throw new InputError(`${target.place} has ${tables}: `
+        + 'add --replace to drop all of its tables, or load into an empty one. '
+        + 'To add the tables of an SQL dump to them, run it with shell --file, after a look at its DROP statements');
+    }
+    if (marker !== undefined) {
+      guard.found('repeated-load', marker.time);
+    }
+    if (!input.hasHeader) {
+      guard.found('unproven-input');
+    }
+    const action = !hasTables ? 'loading into' : replace ? `replacing the ${tables} of` : 'running the script in';
+    warn(`${action} ${target.place}, as its owner ${database.owner}`);
+    const run = (program: LoadProgram): Promise<void> => runProgram(server, loader, program, guard, warn);
+    const settings = { database, password, replace, hasTables, guard, tag: markers.tag, warn, query, run };
+    await loader.load({ ...input, chunks }, settings);
+  };
+  if (isInPlace && earlier.size > 0) {
+    // only the end of an input shows whether it is that of a marker. A dump isn't needed after that
+    const kept = input.kind === 'dump' ? discarded(input.chunks) : input.chunks;
+    await withSpool(kept, (content) => loadOnce(content(), earlier.get(input.digest())));
+  } else {
+    await loadOnce(input.chunks);
   }
-  const action = !hasTables ? 'loading into' : replace ? `replacing the ${tables} of` : 'running the script in';
-  warn(`${action} ${placeOf(server)}, as its owner ${database.owner}`);
-  const run = (program: LoadProgram): Promise<void> => runProgram(server, loader, program, guard, warn);
-  await loader.load(input, { database, password, replace, hasTables, guard, warn, query, run });
   const warnings = await query(loader.warnings).catch(() => '');
   warnings.split('\n').filter(Boolean).forEach((line) => warn(`warning: ${line}`));
   warn('Loaded.');
+  await markers.remove(isInPlace ? input.digest() : undefined);
+}
+
+async function* discarded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    yield chunk.subarray(0, 0);
+  }
 }
 
 async function runProgram(

@@ -1,9 +1,14 @@
 import type { Database } from '../server';
 import type { Input } from './input';
 import type { LoadGuard } from './load-guard';
+import type { MarkerStatements } from './load-markers';
 
 /** The exit code with which a program in the pod says that the database has what it had before. */
 export const UNCHANGED = 3;
+
+/** The way on for a script that creates what exists. */
+export const RAN_BEFORE = 'The script may have run before: remove the statements that are done, '
+  + 'or write them with IF NOT EXISTS';
 
 /** A program in the pod. It exits with 0 only if it has read all of its input, and has committed that. */
 export interface LoadProgram {
@@ -27,6 +32,8 @@ export interface LoadSettings {
   readonly replace: boolean;
   readonly hasTables: boolean;
   readonly guard: LoadGuard;
+  /** The argument that each program in the pod must have, so that another load waits for it. */
+  readonly tag: string;
   readonly warn: (line: string) => void;
   /** Runs a statement with all privileges, and returns its values. */
   readonly query: (sql: string) => Promise<string>;
@@ -44,5 +51,6 @@ export interface Loader {
   readonly warnings: string;
   /** The errors of its programs that have a way out. */
   readonly advice: [error: RegExp, advice: string][];
+  readonly markers: MarkerStatements;
   load(input: Input, settings: LoadSettings): Promise<void>;
 }

@@ -1,15 +1,14 @@
 import { randomBytes } from 'crypto';
-import { FileHandle, open, unlink } from 'fs/promises';
-import { tmpdir } from 'os';
-import { join } from 'path';
 import { pipeline } from 'stream';
 import { createGunzip } from 'zlib';
 import { InputError } from '../../terminal';
 import type { Input } from './input';
-import type { LoadProgram, LoadSettings, Loader } from './loader';
+import { LoadProgram, LoadSettings, Loader, RAN_BEFORE } from './loader';
+import { MYSQL_MARKERS } from './mysql-markers';
 import { LOAD_BESIDE, REHEARSE, RUN_IN_PLACE } from './mysql-programs';
 import { MysqlScript } from './mysql-script';
 import { limited } from './mysql-splitter';
+import { withSpool } from './spool';
 
 const BUFFER_BYTES = 256 * 1024;
 const RUNNING_DUMPS = `select count(*) from performance_schema.session_connect_attrs a
@@ -44,12 +43,14 @@ export const MYSQL_LOADER: Loader = {
     [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
     [/^ERROR 6125/, 'A foreign key refers to columns without a unique key: add one, '
       + 'or set restrict_fk_on_non_standard_key to OFF in parameters of the engine'],
+    [/^ERROR (1050|1060|1061)/, RAN_BEFORE],
     [/^ERROR 1064/, 'MySQL doesn\'t have that syntax: change the statement in that line of the file'],
     [/^ERROR .*cdk8s_patterns_load_/, 'The database that the error names was the temporary one of the load'],
     [/^ERROR 1067/, 'If that default is a zero date, begin the file with SET sql_mode = \'\';'],
     [/^(?!ERROR 3507).*Incorrect string value/,
       'The file has another encoding than it declares, or than UTF-8: convert it'],
   ],
+  markers: MYSQL_MARKERS,
   async load(input, settings) {
     const isInPlace = settings.hasTables && !settings.replace;
     const script = new MysqlScript(settings.database.name, isInPlace, (id, detail) => settings.guard.found(id, detail));
@@ -65,68 +66,44 @@ async function loadBeside(script: MysqlScript, input: Input, settings: LoadSetti
   }
   await settings.run({
     ...programOf(LOAD_BESIDE, adapted(script, input), settings),
-    afterFailure: 'It has what it had before, unless the failure came while the new tables took its place: '
-      + 'load again with --replace',
+    afterFailure: 'It has what it had before, unless the load had all of the input and has continued in the pod: '
+      + 'repeat the command, which finds out',
   });
 }
 
 /** All of the script is read before it runs, and it may run twice, so it waits in a temporary file. */
-async function runInPlace(script: MysqlScript, input: Input, settings: LoadSettings): Promise<void> {
-  const file = await namelessFile();
-  const program = (text: string): Program => programOf(text, contentOf(file), settings);
-  try {
-    for await (const chunk of adapted(script, input)) {
-      await file.appendFile(chunk);
-    }
+function runInPlace(script: MysqlScript, input: Input, settings: LoadSettings): Promise<void> {
+  return withSpool(adapted(script, input), async (content) => {
     if (script.commits || (script.isLenient && settings.guard.stopsAt.includes('changed-values'))) {
       settings.warn(`MySQL ${script.commits ? 'can\'t undo all statements' : 'may change values'} of this script, `
         + 'so it first runs on empty copies of the tables');
       await settings.run({
-        ...program(REHEARSE),
+        ...programOf(REHEARSE, content(), settings),
         isRehearsal: true,
         afterFailure: 'The database has what it had before',
         advice: 'If the only cause is that the copies have no rows, pipe the script into shell',
       });
     }
     await settings.run({
-      ...program(RUN_IN_PLACE),
+      ...programOf(RUN_IN_PLACE, content(), settings, input.digest(), script.commits ? 'commits' : ''),
       afterFailure: script.commits
         ? 'MySQL has kept what the script did up to its last change of the schema before that line: look at it'
-        : 'The script is one transaction, so after the error of a statement, the database has what it had before',
+        : 'The script is one transaction, so after the error of a statement, the database has what it had before. '
+          + 'After a lost connection, repeat the command',
     });
-  } finally {
-    await file.close();
-  }
+  });
 }
 
-async function namelessFile(): Promise<FileHandle> {
-  const path = join(tmpdir(), `cdk8s-patterns-${randomBytes(8).toString('hex')}.sql`);
-  const file = await open(path, 'wx+', 0o600);
-  await unlink(path);
-  return file;
-}
-
-async function* contentOf(file: FileHandle): AsyncGenerator<Buffer> {
-  for (let position = 0; ;) {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(BUFFER_BYTES), 0, BUFFER_BYTES, position);
-    if (bytesRead === 0) {
-      return;
-    }
-    position += bytesRead;
-    yield buffer.subarray(0, bytesRead);
-  }
-}
-
-function programOf(text: string, sql: AsyncIterable<Buffer>, settings: LoadSettings): Program {
-  const { database: { name, owner }, password, replace, guard, query } = settings;
+function programOf(text: string, sql: AsyncIterable<Buffer>, settings: LoadSettings, ...more: string[]): Program {
+  const { database: { name, owner }, password, replace, guard, tag, query } = settings;
   const exact = guard.stopsAt.includes('changed-values') ? 'exact' : '';
   const keepsRows = guard.stopsAt.includes('emptied-tables') ? 'keep' : '';
   const quoted = `\`${name.replace(/`/g, '``')}\``;
   const inGrants = quoted.replace(/_/g, '\\_');
   return {
     command: [
-      'sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : '', exact,
-      keepsRows,
+      'sh', '-c', text, tag, name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : '', exact,
+      keepsRows, ...more,
     ],
     input: (async function* () {
       // a policy for passwords may require all kinds of characters
@@ -139,7 +116,7 @@ function programOf(text: string, sql: AsyncIterable<Buffer>, settings: LoadSetti
 }
 
 /** Yields the SQL for the client, whose last statements follow only an input that is whole. */
-export async function* adapted(script: MysqlScript, { chunks, compressions }: Input): AsyncGenerator<Buffer> {
+export async function* adapted(script: MysqlScript, { chunks, compressions, digest }: Input): AsyncGenerator<Buffer> {
   let rest = '';
   let hasReturns: boolean | undefined;
   const adapt = (lines: string): string => {
@@ -156,7 +133,7 @@ export async function* adapted(script: MysqlScript, { chunks, compressions }: In
     }
     rest = limited((end > 0 ? '' : rest) + chunk.toString('latin1', end));
   }
-  yield Buffer.from(adapt(`${rest}\n`) + script.end(), 'latin1');
+  yield Buffer.from(adapt(`${rest}\n`) + script.end(digest()), 'latin1');
 }
 
 async function* decompressed(chunks: AsyncIterable<Buffer>, times: number): AsyncGenerator<Buffer> {

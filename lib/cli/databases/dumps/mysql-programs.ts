@@ -5,9 +5,15 @@
 // With a seventh, so does a table that would lose all of its rows.
 import { HARM_LINE } from './load-guard';
 import { UNCHANGED } from './loader';
-import { LOADED } from './mysql-script';
+import { MARKER_FUNCTIONS } from './mysql-markers';
+import { COMMITTING, LOADED } from './mysql-script';
 
-/** Reads the client's output. Without a strict `sql_mode`, as in a dump, a value that is changed is only a warning. */
+/** The exit code of `run` if the last commit was sent, and not confirmed. */
+const IN_DOUBT = 2;
+/**
+ * Reads the client's output, and prints the digest of the input. Without a strict `sql_mode`, as in a dump, a value
+ * that is changed is only a warning.
+ */
 const VERDICT = `
 /^Warning \\(Code (1264|1265|1292|1366|1406)\\)/ && shown++ < 5 {
   print "WARNING: a value was changed: " $0 | "cat >&2"
@@ -15,8 +21,10 @@ const VERDICT = `
 /^Warning \\(Code 1366\\): Incorrect string/ { damaged = 1 }
 { last = $0 }
 END {
-  if (last != "${LOADED}" || (damaged && strict)) exit 1
+  if (last == "${COMMITTING}") exit ${IN_DOUBT}
+  if (last !~ /^${LOADED} [0-9a-f]+$/ || (damaged && strict)) exit 1
   if (shown && strict && exact) { print "${HARM_LINE}changed-values: as the lines above say" | "cat >&2"; exit 1 }
+  sub(/.* /, "", last); print last
 }`;
 
 /** With `--binary-mode`, the client runs none of its own commands. */
@@ -32,9 +40,10 @@ client() (
 )
 root() { printf '%s\\n' "$2" | client root "$superuser" "$1"; }
 run() {
-  client "$1" "$2" "$3" --show-warnings --init-command="set autocommit = 0$4" |
+  client "$1" "$2" "$3" --show-warnings --unbuffered --init-command="set autocommit = 0$4" |
     awk -v strict="$stage" -v exact="$exact" '${VERDICT}'
 }
+${MARKER_FUNCTIONS}
 client "$owner" "$password" "$database" --execute='do 1' < /dev/null || exit ${UNCHANGED}`;
 
 /**
@@ -93,7 +102,7 @@ select concat('alter table ', child, ' drop foreign key ', name, '; alter table 
  * database, so they outlast its drop. The fifth argument is the statement that drops it, if any.
  */
 export const LOAD_BESIDE = `${STAGE}
-run $stage "$secret" $stage || fail
+digest=$(run $stage "$secret" $stage) || fail
 if [ -n "$7" ]; then
   filled() { statements=$(root "$1" "${FILLED}") && root "$1" "$statements"; }
   before=$(filled "$database") && after=$(filled $stage) || fail
@@ -106,16 +115,17 @@ views=$([ -z "$names" ] || printf '%s\\n' "$names" | {
 define() { printf '%s\\n' "$programs" "$views" | portable | client "$@"; }
 untrigger() { statements=$(root $stage "${DROP_TRIGGERS}") && root $stage "$statements"; }
 untrigger && define $stage "$secret" $stage && untrigger || fail
-settings=$(characters $stage) && move=$(root $stage "${MOVE}") || fail
+settings=$(characters $stage) && move=$(root $stage "${MOVE}") && mark unknown || fail
 if ! progress=$(root mysql "set lock_wait_timeout = 10, foreign_key_checks = 0; $5; select 'dropped';
     set lock_wait_timeout = default; create database if not exists $3; alter database $3 $settings;
     use $3; $move"); then
-  [ -z "$progress" -o -z "$5" ] && root "$database" 'do 1' && fail
+  [ -z "$progress" -o -z "$5" ] && root "$database" 'do 1' && unmark && fail
   trap - EXIT
   echo "the tables of the input are in the database $stage, until the next load" >&2
   exit 1
 fi
-define "$owner" "$password" "$database" || exit 1`;
+define "$owner" "$password" "$database" || exit 1
+mark committed || :`;
 
 /** Runs a script on empty copies of the app's tables. A view that can't be copied matters only if it is used. */
 export const REHEARSE = `${STAGE}
@@ -124,6 +134,16 @@ dump --force --routines -- "$database" 2> /dev/null |
   client $stage "$secret" $stage --force 2> /dev/null
 run $stage "$secret" $stage ', foreign_key_checks = 0' || fail`;
 
-/** Runs a script in the app's database. */
+/**
+ * Runs a script in the app's database. The eighth argument is the digest of the input. With a ninth, a statement
+ * commits by itself, so a script that fails may have changed something.
+ */
 export const RUN_IN_PLACE = `${CLIENTS}
-run "$owner" "$password" "$database" || exit 1`;
+digest=$8
+mark unknown || exit ${UNCHANGED}
+run "$owner" "$password" "$database" > /dev/null
+case $?,$9 in
+  0,*) mark committed || : ;;
+  1,) unmark; exit 1 ;;
+  *) exit 1 ;;
+esac`;

@@ -6,7 +6,9 @@ import { MysqlSplitter, Part } from './mysql-splitter';
 import { MysqlTables } from './mysql-tables';
 import { Token, erase, textOf, tokensOf } from './mysql-tokens';
 
-/** The last line of the client's output, if it has run all statements. */
+/** The line of the client's output before the last commit. */
+export const COMMITTING = 'cdk8s-patterns: committing';
+/** The last line of the client's output, if it has run all statements. The digest of the input follows. */
 export const LOADED = 'cdk8s-patterns: loaded';
 const HEADER = /^-- (MySQL|MariaDB) dump /;
 const TRAILER = /^-- Dump completed/;
@@ -67,7 +69,7 @@ export class MysqlScript {
   }
 
   /** Returns the statements that end the load. Throws if the input is cut short. */
-  public end(): string {
+  public end(digest: string): string {
     if (this.state === 'dump') {
       throw new InputError('the dump is cut short: it lacks the last line of its program, -- Dump completed');
     }
@@ -79,7 +81,7 @@ export class MysqlScript {
     if (this.state !== 'complete') {
       this.found('unproven-input');
     }
-    return `${last}\nDELIMITER ;\nCOMMIT;\nSELECT '${LOADED}';\n`;
+    return `${last}\nDELIMITER ;\nSELECT '${COMMITTING}';\nCOMMIT;\nSELECT '${LOADED} ${digest}';\n`;
   }
 
   /** What the user should know after the load. */

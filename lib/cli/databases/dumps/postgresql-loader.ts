@@ -1,6 +1,8 @@
 import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
-import type { Loader } from './loader';
+import type { Input } from './input';
+import { Loader, RAN_BEFORE } from './loader';
+import { POSTGRESQL_MARKERS, WRITE_MARKER } from './postgresql-markers';
 
 const PROGRAMS = join(__dirname, '../../../programs');
 const SUBPACKAGE = 'postgresql/dumps';
@@ -42,30 +44,34 @@ export const POSTGRESQL_LOADER: Loader = {
     [/max_locks_per_transaction/, 'Raise max_locks_per_transaction in parameters of the engine'],
     [/invalid byte sequence for encoding/, 'The file has another encoding: save it as UTF-8, or begin it with '
       + 'a line such as SET client_encoding = \'WIN1252\';'],
-    [/ERROR: +relation ".*" already exists/, 'To drop all tables first, add --replace'],
+    [/ERROR: .*" already exists/, RAN_BEFORE],
     [/inside a transaction block|unsafe use of new value|pending trigger events/,
       'A load is one transaction: split the file before that statement, or run it in shell after SET ROLE'],
   ],
-  load({ chunks }, { database: { name, owner }, password, replace, hasTables, guard: { stopsAt }, query, run }) {
+  markers: POSTGRESQL_MARKERS,
+  load(input, { database: { name, owner }, password, replace, hasTables, guard: { stopsAt }, tag, query, run }) {
     const settings = JSON.stringify({
-      files: programs(), database: name, owner, password, replace, hasTables, stopsAt,
+      files: programs(), database: name, owner, password, replace, hasTables, stopsAt, writeMarker: WRITE_MARKER,
     });
     return run({
-      command: ['python3', '-IBc', BOOTSTRAP],
-      input: framed(`${settings}\n`, chunks),
+      command: ['python3', '-IBc', BOOTSTRAP, tag],
+      input: framed(`${settings}\n`, input),
       cancel: () => query(CANCEL),
-      afterFailure: 'It has either all of the input, or what it had before: look at it',
+      afterFailure: 'It has either all of the input, or what it had before: repeat the command, which finds out',
     });
   },
 };
 
-/** Each chunk follows its length, and an empty one is the last. So a lost connection isn't the end of a script. */
-async function* framed(first: string, chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer | string> {
+/**
+ * Each chunk follows its length, and an empty one is the last. So a lost connection isn't the end of a script. The
+ * digest comes after that.
+ */
+async function* framed(first: string, { chunks, digest }: Input): AsyncGenerator<Buffer | string> {
   yield first;
   for await (const chunk of chunks) {
     yield* chunk.length === 0 ? [] : [Buffer.concat([Buffer.from(`${chunk.length}\n`), chunk])];
   }
-  yield '0\n';
+  yield `0\n${digest()}\n`;
 }
 
 /** The files as loader.py expects them. */

@@ -28,6 +28,8 @@ BEGIN = b"""
     set client_min_messages = warning;
     begin isolation level read committed, read write;
 """
+# The only line that psql prints.
+PRINT_XID = b'select pg_catalog.pg_current_xact_id() as xid \\gset\n\\echo :xid\n'
 # DROP OWNED would also remove the default privileges by which the declared users get the new tables. Extensions remain.
 # A dump of this same database holds locks until it is read, so the wait has a limit.
 EMPTY = b"""
@@ -77,11 +79,13 @@ def main(settings: dict, stream: Any) -> int:
     keeps_rows = 'emptied-tables' in settings['stopsAt']
     before, after = (emptied_tables.BEFORE, emptied_tables.AFTER) if keeps_rows else (b'', b'')
     psql: Any = subprocess.Popen([*PSQL, '--output=/dev/null'], env=environment, stdin=subprocess.PIPE,
-                                 bufsize=BUFFER_BYTES)
+                                 stdout=subprocess.PIPE, bufsize=BUFFER_BYTES)
     try:
         with sql_of(io.BufferedReader(Unframed(stream), BUFFER_BYTES)) as sql:
-            first = restriction() + BEGIN + before + (EMPTY if settings['replace'] else b'')
+            first = BEGIN + PRINT_XID + restriction() + before + (EMPTY if settings['replace'] else b'')
             send(psql.stdin, first, adaptation.of(Script(sql)))
+        psql.stdin.flush()
+        write_marker(settings, digest=stream.readline(), xid=psql.stdout.readline())
     except (InvalidDump, BrokenPipeError) as error:
         # psql has printed its own error
         return report(UNCHANGED, *[str(error)] * isinstance(error, InvalidDump))
@@ -93,6 +97,7 @@ def main(settings: dict, stream: Any) -> int:
     finally:
         psql.kill()
         psql.wait()
+        psql.stdout.close()
         with contextlib.suppress(BrokenPipeError):
             psql.stdin.close()
     if code != 0:
@@ -100,6 +105,18 @@ def main(settings: dict, stream: Any) -> int:
     left_out = sorted(filter(None, adaptation.left_out))
     notes = ['left out: ' + ', '.join(left_out)] if left_out else []
     return report(LOADED, *notes, *[] if adaptation.is_complete else [UNCHECKED])
+
+
+def write_marker(settings: dict, digest: bytes, xid: bytes) -> None:
+    """Records the transaction as the superuser, so that a repeated command can find out whether it has committed."""
+    if not digest.endswith(b'\n'):
+        raise InvalidDump('the input has not arrived whole')
+    if not xid:
+        raise BrokenPipeError()
+    variables = {'db': settings['database'], 'digest': digest.decode().strip(), 'xid': xid.decode().strip()}
+    command = [*PSQL, '--dbname=postgres', *('--set=%s=%s' % pair for pair in variables.items())]
+    if subprocess.run(command, input=settings['writeMarker'].encode()).returncode != 0:
+        raise InvalidDump('the server has not recorded the load')
 
 
 def rows_of(query: str, environment: dict) -> list[bytes]:
@@ -112,6 +129,7 @@ def send(pipe: Any, first: bytes, parts: Iterable[bytes]) -> None:
     for part in parts:
         pipe.write(first + part if first else part)
         first = b''
+    pipe.write(first)
 
 
 def restriction() -> bytes:

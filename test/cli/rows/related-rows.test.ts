@@ -73,11 +73,54 @@ describeWithServers('--rows among related tables', (pair) => {
   test.each([[['customers', 'invoices']], [['invoices']]])('gives no stranger an invoice: %j', async (tables) => {
     pair.setUp(SHOP, EMPTIED + STRANGER);
 
-    await expect(script(tables)).rejects.toThrow(/^returning rows of invoices .*--allow reused-key$/);
+    await expect(script(tables)).rejects.toThrow(
+      /^returning rows of invoices .* of customers .* id=1 has other values in name: .*--allow reused-key$/);
     pair.live.sql('update customers set id = 9;');
     await restore(['customers']);
     expect(values('select i.id, name from invoices i join customers c on c.id = customer order by 1'))
       .toBe('1:old 2:other');
+  });
+
+  const ACCOUNTS = (created: string) => `create table users (id int primary key, email varchar(50) unique, name text,
+      status text, logins int, last_login timestamp null, ${created} timestamp null);
+    create table posts (id int primary key, ${refers('author', 'users')});
+    insert into users values (1, 'a@a', 'Ann', 'active', 1, '2020-01-01', '2019-01-01');
+    insert into posts values (1, 1);`;
+  const OTHERS = `insert into users values (2, 'b@b', 'Bo', 'active', 1, null, null),
+    (3, 'c@c', 'Cy', 'active', 2, null, null);`;
+  const [LOGIN, RENAMED] = [`last_login = '2021-01-01', logins = 5`, `name = 'Eve', email = 'e@e'`];
+  const [ONE_LOST, BOTH_LOST] = ['delete from users where id = 3;', 'delete from users where id > 1;'];
+
+  test.each([
+    ['the only row is updated', 'seen', '', LOGIN, '', undefined],
+    ['a login, beside a lost row', 'seen', OTHERS, LOGIN, ONE_LOST, undefined],
+    ['a new time in the last row', 'seen', OTHERS, `last_login = '2021-01-01'`, BOTH_LOST, undefined],
+    ['a new address and status', 'seen', OTHERS, `email = 'e@e', status = 'gone'`, ONE_LOST, undefined],
+    ['all but the time of creation', 'created_at', '', `${RENAMED}, ${LOGIN}`, '', undefined],
+    ['a stranger in the only row', 'seen', '', RENAMED, '', 'email, name'],
+    ['a stranger among intact rows', 'seen', OTHERS, RENAMED, ONE_LOST, 'email, name'],
+    ['other numbers in an emptied table', 'seen', OTHERS, LOGIN, BOTH_LOST, 'logins, last_login'],
+    ['another time of creation', 'created_at', OTHERS, `created_at = '2021-01-01'`, ONE_LOST, 'created_at'],
+  ])('distinguishes a changed row from a new one: %s', async (_, created, others, change, loss, columns) => {
+    pair.setUp(ACCOUNTS(created) + others, `delete from posts; update users set ${change} where id = 1; ${loss}`);
+
+    for (const tables of [['posts'], ['users', 'posts']]) {
+      const [, named] = /harm reused-key: .* id=1 has other values in (.*):/.exec(await pair.script(tables)) ?? [];
+
+      expect([tables, named]).toEqual([tables, columns]);
+    }
+  });
+
+  test('names a key with line breaks inside of its comment', async () => {
+    const key = isMysql ? `'a\\r\\ndelete from tags; -- ü'` : `E'a\\r\\ndelete from tags; -- ü'`;
+    pair.setUp(`create table tags (id varchar(50) primary key, name text); insert into tags values (${key}, 'old');
+      create table uses (id int primary key, tag varchar(50), foreign key (tag) references tags (id));
+      insert into uses values (1, ${key});`, `delete from uses; update tags set name = 'new';`);
+
+    await expect(script(['uses'])).rejects.toThrow('The row id=a  delete from tags; -- ü has other values in name');
+    const { code } = await restore(['uses'], { allow: ['reused-key'] });
+
+    expect([code, values('select name from tags join uses on tag = tags.id')]).toEqual([0, 'new']);
   });
 
   test('notices a key that was taken after the script was written', async () => {
@@ -85,7 +128,8 @@ describeWithServers('--rows among related tables', (pair) => {
     const [careful, allowed] = [await script(['customers']), await script(['customers'], { allow: ['reused-key'] })];
     pair.live.sql(STRANGER);
 
-    expect(pair.apply(careful).output).toMatch(/nothing has changed: .*id=1 of customers.*--allow reused-key/);
+    expect(pair.apply(careful).output)
+      .toMatch(/nothing has changed: .*id=1 of customers.* in name.*--allow reused-key/);
     expect(values('select count(*) from invoices')).toBe('0');
     expect([pair.apply(allowed).code, values('select count(*) from invoices')]).toEqual([0, '2']);
   });

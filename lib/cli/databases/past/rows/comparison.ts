@@ -4,6 +4,7 @@ import type { Destination, Dialect, Printed, SqlClient } from './dialect';
 import { END_OF_NOTES, harmNote } from './notes';
 import { ColumnPair, Plan, Target, storedColumns } from './plan';
 import { linksOf } from './relatives';
+import { markedColumns } from './reused-keys';
 import { Selection } from './selection';
 import { BOOKKEEPING, RESULTS, stepsOf } from './steps';
 
@@ -17,7 +18,9 @@ export async function* comparison(sql: Dialect, plan: Plan, copy: SqlClient, liv
   yield `${sql.settings}\n${sql.allowTemporaryTables}\n`;
   yield print(`-- Inserts missing rows, or changes nothing. Run it with cdk8s-patterns shell.\n${sql.header}`);
   yield print(BOOKKEEPING);
-  const tables = [...plan.targets, ...plan.parents].map((target) => new TableComparison(sql, target, live));
+  const referred = plan.targets.flatMap(({ past }) => linksOf(past)).map(({ parent }) => parent);
+  const tables = [...plan.targets, ...plan.parents].map((target) =>
+    new TableComparison(sql, target, referred.includes(target.past.quoted) ? markedColumns(target) : [], live));
   for (const table of tables) {
     yield* table.compare();
   }
@@ -48,7 +51,11 @@ class TableComparison {
   private readonly joined: string;
   private readonly digest: string;
 
-  constructor(private readonly sql: Dialect, public readonly target: Target, private readonly live?: SqlClient) {
+  /** `marked`: the columns of which the copy must know whether they differ. */
+  constructor(
+    private readonly sql: Dialect, public readonly target: Target, private readonly marked: ColumnPair[],
+    private readonly live?: SqlClient,
+  ) {
     const isSame = target.key.map((part) => `l.${this.name(part)} ${part.operator} t.${this.name(part)}`);
     this.joined = `${target.past.source} t left join cdk8s_keyed l on ${isSame.join(' and ')}`;
     this.digest = this.digestOf('past');
@@ -65,7 +72,7 @@ class TableComparison {
     yield* this.readLiveRows();
     yield `create temporary table ${differing} ${sql.keyedByNumber}
       select row_number() over () + ${firstRow - 1} as cdk8s_no,
-        case when l.cdk8s_digest is null then 1 else 0 end as cdk8s_lost,
+        case when l.cdk8s_digest is null then 1 else 0 end as cdk8s_lost, l.cdk8s_marks,
         ${columns.map((column) => `t.${this.name(column)}`).join(', ')}
       from ${this.joined} where l.cdk8s_digest <> ${this.digest} or ${this.isMissing()};\n`;
     yield sql.analyze(differing).map(({ run }) => `${run};\n`).join('');
@@ -102,9 +109,12 @@ class TableComparison {
 
   private async* transfer(live: SqlClient, table: string, key: ColumnPair[], condition: string): AsyncIterable<string> {
     const { sql, target } = this;
-    const into = { table, columns: [...key.map((part) => this.name(part)), 'cdk8s_digest'] };
-    const values = key.map((part) => this.valueOf(part, 'live'));
-    const query = sql.printing([...values, [this.digestOf('live')]], `${target.live.source} t where ${condition}`);
+    const into = { table, columns: [...key.map((part) => this.name(part)), 'cdk8s_digest', 'cdk8s_marks'] };
+    const marks = this.marked.map((column) => sql.markOf(`t.${this.name(column)}`, column.live));
+    const values: Printed[] = [
+      ...key.map((part) => this.valueOf(part, 'live')), [this.digestOf('live')], [sql.joined(['\'\'', ...marks], '')],
+    ];
+    const query = sql.printing(values, `${target.live.source} t where ${condition}`);
     for await (const lines of live.batches(`${sql.settings}\n${query};`)) {
       yield sql.batch(into, lines);
     }

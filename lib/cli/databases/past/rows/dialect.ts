@@ -1,6 +1,9 @@
 import type { ColumnPair, Plan, Target } from './plan';
 import type { Column } from './table';
 
+/** The number of characters in the mark of a value. The live database sends one for each value of a parent table. */
+export const MARK_LENGTH = 4;
+
 /** A client of a server, with all privileges. */
 export interface SqlClient {
   /** Returns the values that statements select, a row on each line. */
@@ -54,6 +57,12 @@ export interface Dialect {
   textOf(value: string, column: Column): string;
   /** Returns such a text for a message. */
   shown(text: string, column: Column): string;
+  /** Returns a text without the control characters, which could end a comment. */
+  printable(text: string): string;
+  /** Returns any number of texts as one, without those that are NULL. `separator` is no SQL. */
+  joined(texts: string[], separator: string): string;
+  /** Returns a digest of a value that has `MARK_LENGTH` characters, also for NULL. */
+  markOf(value: string, column: Column): string;
   /** Returns a digest of some columns of a row. */
   digestOf(row: string, columns: Column[]): string;
   /** Returns the condition that a value of today isn't the value that the past printed. */
@@ -65,7 +74,7 @@ export interface Dialect {
   /** Returns the steps after which the planner knows a temporary table. */
   analyze(table: string): Step[];
 
-  /** Returns the statement that creates a temporary table with some columns of the past, and `cdk8s_digest`. */
+  /** Returns the statement that creates a temporary table: some columns of the past, `cdk8s_digest`, `cdk8s_marks`. */
   createDigests(name: string, target: Target, columns: ColumnPair[]): string;
   /** Returns the query that prints a line for each row: for `batch`, or with `into` for `loading`. */
   printing(values: Printed[], from: string, into?: Destination): string;

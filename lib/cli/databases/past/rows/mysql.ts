@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { CANARY, Dialect, Step } from './dialect';
+import { CANARY, Dialect, MARK_LENGTH, Step } from './dialect';
 import { MYSQL_CATALOG } from './mysql-catalog';
 import { DELIMITER, identifier, isBinary, isRoundedInJson, literal, printedAsLiteral, textOf } from './mysql-syntax';
 import { WITHOUT_TRIGGERS, triggerSwitch } from './mysql-triggers';
@@ -91,6 +91,9 @@ export const MYSQL: Dialect = {
   literal,
   textOf,
   shown: (text, column) => isBinary(column) ? `concat('0x', hex(${text}))` : text,
+  printable: (text) => `regexp_replace(${text}, '[[:cntrl:]]', ' ')`,
+  joined: (texts, separator) => `concat_ws(${literal(separator)}, ${texts.join(', ')})`,
+  markOf: (value, column) => `left(coalesce(sha2(${textOf(value, column)}, 256), repeat('-', 64)), ${MARK_LENGTH})`,
   digestOf(row, columns) {
     // a string that is longer than a packet would become NULL
     const parts = columns.map((column) => {
@@ -108,7 +111,7 @@ export const MYSQL: Dialect = {
 
   createDigests(name, { past, key }, columns) {
     const parts = key.map((part) => `${identifier(part.name)}${part.prefix ? `(${part.prefix})` : ''}`);
-    return `create temporary table ${name} (cdk8s_digest char(16) default '', `
+    return `create temporary table ${name} (cdk8s_digest char(16) default '', cdk8s_marks text, `
       + `primary key (${columns.length > 0 ? parts.join(', ') : 'cdk8s_digest'}))`
       + (columns.length > 0 ? ` select ${listOf(columns)} from ${past.source} limit 0` : '');
   },

@@ -3,7 +3,7 @@ import type { Harm } from '../../../terminal';
 
 const START = '-- cdk8s-patterns: ';
 const NOTE = new RegExp(`^${START}(.*)\\n`, 'gm');
-const HARM = /^harm ([\w-]+): (.*)/;
+const HARM = /^harm ([\w-]+): (.*)/s;
 const COMPARED = 'the rows follow';
 /** A longer line is a row, which isn't kept while its end is awaited. */
 const LONGEST_NOTE = 10000;

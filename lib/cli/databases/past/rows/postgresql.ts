@@ -1,4 +1,4 @@
-import { CANARY, Dialect, Step } from './dialect';
+import { CANARY, Dialect, MARK_LENGTH, Step } from './dialect';
 import { Plan, Target, storedColumns } from './plan';
 import { postgresqlCatalog } from './postgresql-catalog';
 import { SCHEMA_HINT } from './steps';
@@ -84,6 +84,10 @@ export const POSTGRESQL: Dialect = {
   literal,
   textOf: (value) => `${value}::text`,
   shown: (text) => text,
+  printable: (text) => `regexp_replace(${text} collate "C", '[\\x01-\\x1f\\x7f-\\x9f]', ' ', 'g')`,
+  // a function takes at most 100 arguments
+  joined: (texts, separator) => `array_to_string(array[${texts.join(', ')}], ${literal(separator)})`,
+  markOf: (value) => `right(to_hex(hashtextextended(quote_nullable(${value}::text collate "C"), 0)), ${MARK_LENGTH})`,
   digestOf: (row, columns) =>
     `hashtextextended(row(${columns.map(({ name }) => `${row}.${identifier(name)}::text`).join(', ')})::text, 0)`,
   differs: (value, text) => `${value}::text collate "C" is distinct from ${text}`,
@@ -92,8 +96,8 @@ export const POSTGRESQL: Dialect = {
   analyze: (table) => run(`analyze ${table}`),
 
   createDigests: (name, { past }, columns) => `create temporary table ${name} as select `
-    + `${columns.map((column) => `${identifier(column.name)}, `).join('')}0::bigint as cdk8s_digest `
-    + `from ${past.source} with no data`,
+    + `${columns.map((column) => `${identifier(column.name)}, `).join('')}0::bigint as cdk8s_digest, `
+    + `null::text as cdk8s_marks from ${past.source} with no data`,
   printing: (values, from) => `copy (select ${values.map(([text]) => text).join(', ')} from ${from}) to stdout`,
   batch(into, lines) {
     const [before, after] = this.loading(into);

@@ -4,6 +4,7 @@ import type { Dialect } from './dialect';
 import { RowsHarm, harmNote, note } from './notes';
 import { Plan, Target, storedColumns } from './plan';
 import { linksOf } from './relatives';
+import { ReusedKeys } from './reused-keys';
 import type { ForeignKey } from './table';
 
 const RETURNING = 'in (select cdk8s_no from cdk8s_returning)';
@@ -82,24 +83,16 @@ export class Selection {
     ];
   }
 
-  /**
-   * A new row with an old key looks like a changed one. Rows change all the time, so outside of the named tables, one
-   * counts only if its table has also lost rows, or has kept none as it was.
-   */
+  /** MySQL can't read a temporary table twice in a statement, so the references are copied. */
   private reusedKeys(child: Target): string[] {
     const { sql } = this;
     return this.parentsOf(child).map(([key, parent]) => {
-      const columns = key.parts.map(({ parentColumn }) => sql.identifier(parentColumn));
-      const isDamaged = parent.isNamed ? 'true' : `(select 1 from (select max(cdk8s_lost) as lost, count(*) as n
-        from ${parent.differing}) d where lost = 1 or n = (select count(*) from ${parent.past.source})) is not null`;
-      const message = `returning rows of ${child.name} refer to rows of ${parent.name} that have other values now. `
-        + 'If these are new rows that have taken old keys, as after TRUNCATE, they would get what isn\'t theirs: '
-        + 'compare them with --at, and give such rows unused keys';
-      return `create temporary table cdk8s_parents ${sql.keyedByNumber}
-          select cdk8s_no, ${columns.join(', ')} from ${parent.differing} where cdk8s_lost = 0;\n`
-        + this.printIf('reused-key', message, `${child.differing} t join cdk8s_parents p on ${this.refers(key)}
-          where t.cdk8s_no ${RETURNING}`, isDamaged)
-        + `${sql.dropTemporary} cdk8s_parents;\n`;
+      const columns = key.parts.map(({ column }) => `t.${sql.identifier(column)}`);
+      return `create temporary table cdk8s_children ${sql.keyedByNumber}
+          select t.cdk8s_no, ${columns.join(', ')} from ${this.rowsOf(child)};\n`
+        + sql.analyze('cdk8s_children').map(({ run }) => `${run};\n`).join('')
+        + new ReusedKeys(sql, parent).print(child.name, `join cdk8s_children t on ${this.refers(key)}`)
+        + `${sql.dropTemporary} cdk8s_children;\n`;
     });
   }
 
@@ -120,13 +113,9 @@ export class Selection {
     });
   }
 
-  /** Prints a harm if a FROM clause has a row. A `condition` runs in a statement of its own, for MySQL's sake. */
-  private printIf(id: RowsHarm, message: string, from: string, condition?: string): string {
-    const { sql } = this;
-    const print = `select ${sql.literal(harmNote(id, message))} from ${from}`;
-    return condition === undefined ? `${print} limit 1;\n`
-      : `create temporary table cdk8s_holds ${sql.keyedByNumber} select 1 as cdk8s_no where ${condition};
-        ${print} and exists (select 1 from cdk8s_holds) limit 1;\n${sql.dropTemporary} cdk8s_holds;\n`;
+  /** Prints a harm if a FROM clause has a row. */
+  private printIf(id: RowsHarm, message: string, from: string): string {
+    return `select ${this.sql.literal(harmNote(id, message))} from ${from} limit 1;\n`;
   }
 
   private parentsOf({ past }: Pick<Target, 'past'>): [ForeignKey, Target][] {

@@ -93,8 +93,9 @@ class TableSteps {
       .flatMap(({ parts }) => parts.map(({ parentColumn }) => `v.${sql.identifier(parentColumn)}`)));
     return columns.size === 0 ? [] : [{
       run: `create temporary table ${values}_changed ${sql.keyedByNumber}
-        select v.cdk8s_no, v.cdk8s_row, ${[...columns].join(', ')} from ${values} v join ${texts} x
-        on x.cdk8s_no = v.cdk8s_no where ${this.ofLiveRow('1', `${this.firstDifference()} <> ''`)} is not null`,
+        select * from (select v.cdk8s_no, v.cdk8s_row, ${[...columns].join(', ')},
+          ${this.ofLiveRow(this.firstDifference())} as cdk8s_column
+          from ${values} v join ${texts} x on x.cdk8s_no = v.cdk8s_no) d where cdk8s_column <> ''`,
     }];
   }
 
@@ -103,7 +104,7 @@ class TableSteps {
     return live.foreignKeys.flatMap((key) => plan.targets.filter((one) => one.live.quoted === key.parent)
       .map((parent) => ({
         check: `select concat('the row ', v.cdk8s_row, ${sql.literal(` of ${name} would refer to the row `)},
-            p.cdk8s_row, ${sql.literal(` of ${parent.name}, which has other values now`)})
+            p.cdk8s_row, ${sql.literal(` of ${parent.name}, which now has another value in `)}, p.cdk8s_column)
           from ${values} v join ${parent.values}_changed p on ${this.isParent(key)}`,
         hint: 'If a new row has taken that key, give it an unused one. '
           + 'Otherwise write the script again with --allow reused-key.',

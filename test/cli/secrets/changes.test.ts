@@ -5,7 +5,7 @@ import {
 } from '../../../lib/analysis/deploy';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { checkChanges, checkOwner } from '../../../lib/cli/commands/secrets/guards';
-import { keyStates } from '../../../lib/cli/commands/secrets/listing';
+import { keyStates, rowsOf } from '../../../lib/cli/commands/secrets/listing';
 import { Readers } from '../../../lib/cli/commands/secrets/readers';
 import { missingSecrets } from '../../../lib/cli/releases/missing-secrets';
 import { ago, running } from '../../analysis/status/failing-app';
@@ -108,12 +108,18 @@ describe('a change of a Secret', () => {
 
 test('the list has missing keys, and the pods with old values, also of a removed key', () => {
   const secret = changed(changed(secretWith(['A']), ['A'], 500), ['GONE'], 50);
+  const usual = { secret: 'settings', isMissing: false, overriddenIn: [], podsWithOldValue: [] };
 
   expect(keyStates('settings', secret, declaredSecrets(LIVE.all), LIVE)).toEqual([
-    { secret: 'settings', key: 'A', isMissing: false, readBy: ['app', 'mailer', 'report'], podsWithOldValue: [] },
-    { secret: 'settings', key: 'B', isMissing: true, readBy: ['app', 'report'], podsWithOldValue: [] },
-    { secret: 'settings', key: 'GONE', isMissing: false, readBy: [], podsWithOldValue: ['app-0'] },
+    { ...usual, key: 'A', readBy: ['app', 'mailer', 'report'] },
+    { ...usual, key: 'B', isMissing: true, readBy: ['app', 'report'] },
+    { ...usual, key: 'GONE', readBy: [], podsWithOldValue: ['app-0'] },
   ]);
+});
+
+test('the list has no app as the reader of a key that its env overrides', () => {
+  expect(rowsOf(keyStates('settings', secretWith(['DATABASE_URL']), [], LIVE))[1])
+    .toEqual(['settings', 'DATABASE_URL', 'report (overridden in app)', 'set']);
 });
 
 describe('the plan', () => {

@@ -60,6 +60,7 @@ describe('a dotenv file', () => {
 
   test.each(['hunter2', 'A="hunter2', 'A="a"hunter2', 'A: hunter2', 'A B=hunter2', 'A=$HUNTER2', 'A="${hunter2}"',
     'A=$(cat hunter2) # of Kamal', 'hunter2AbCdEfGh01234==', 'A=hunter2\\nb', 'A=blue hunter2 #9 staple',
+    'A="C:\\hunter2\\new"', 'A="\\\\hunter2\\share"',
     'A=hunter2 #9', 'A=smtp://${OK}@hunter2', 'A="hunter2:$OK"', 'OK=hunter2'])(
     'is refused for the line %s, which the error doesn\'t quote', (line) => {
       expect(() => parsed(`OK=1\n${line}\n`)).toThrow(/^line 2 (?!.*hunter2)/);
@@ -82,6 +83,16 @@ describe('a JSON file', () => {
   test.each(['{"A": "hunter2"', '["hunter2"]', '{"A": {"b": "hunter2"}}', '{"A": null}', '{"a hunter2": ""}', '{}',
     '{"A": "hunter2\\ud800"}'])('is refused for %s, which the error doesn\'t quote', (file) => {
     expect(() => parsed(file)).toThrow(/^(?!.*hunter2)/);
+  });
+
+  test.each(['"hunter2"', '2', 'null', '["hunter2"]', '{"b": "hunter2"}'])('is refused if A is also %s', (value) => {
+    expect(() => parsed(`{"A": ${value}, "B": "", "\\u0041" : "1"}`)).toThrow(/^A must .* only once(?!.*hunter2)/);
+  });
+
+  test('can repeat a key with the same value, and have JSON in a value', () => {
+    const B = '{"A": "2"}';
+
+    expect(parsed(`{"A": 1, "B": ${JSON.stringify(B)}, "A": "1"}`)).toEqual({ A: '1', B });
   });
 });
 

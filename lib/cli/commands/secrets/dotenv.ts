@@ -16,6 +16,8 @@ const ESCAPES = new Map([['n', '\n'], ['r', '\r'], ['t', '\t'], ['"', '"'], ['\\
 const MALFORMED = 'must be KEY=value: put a value with line breaks or quotes into single quotes';
 const UNEXPANDED = 'refers to a variable or a command, which isn\'t expanded: '
   + 'write the value, in single quotes if its $ is text';
+const BACKSLASHES = 'has backslashes of which only some are escapes, as in a path of Windows: '
+  + 'put the value into single quotes';
 const AS_JSON = 'put the value into quotes, or pass JSON, as from sops decrypt --output-type json';
 
 /** Returns the variables of a dotenv file. It expands none. Its errors quote nothing: any part may be secret. */
@@ -41,6 +43,9 @@ export function parseDotenv(file: string): Map<string, string> {
   };
   const unescaped = (quoted: string): string => {
     literal(quoted.replace(/\\[^]/g, ' '));
+    const letters = Array.from(quoted.matchAll(/\\([^])/g), ([, letter]) => letter);
+    check(letters.every((letter) => ESCAPES.has(letter)) || !letters.some((letter) => 'nrt\\'.includes(letter)),
+      BACKSLASHES);
     return quoted.replace(/\\(.)/g, (escape, letter) => ESCAPES.get(letter) ?? escape);
   };
   // SOPS quotes nothing, and writes a line break as \n

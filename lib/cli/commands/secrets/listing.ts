@@ -10,6 +10,8 @@ export interface KeyState {
   readonly key: string;
   readonly isMissing: boolean;
   readonly readBy: string[];
+  /** The workloads that get the whole Secret, but have another variable of this name, which takes precedence. */
+  readonly overriddenIn: string[];
   readonly podsWithOldValue: string[];
 }
 
@@ -20,12 +22,13 @@ export function keyStates(
   const readers = new Readers(name, live);
   const present = Object.keys(secret?.data ?? {});
   const needed = declared.filter((one) => one.secret.metadata.name === name).flatMap(({ keys }) => keys);
+  const names = (workloads: KubeObject[]): string[] => [...new Set(workloads.map(constructName))].sort();
   return [...new Set([...present, ...needed, ...changedKeysOf(secret)])].sort().map((key) => ({
     secret: name,
     key,
     isMissing: needed.includes(key) && !present.includes(key),
-    readBy: present.includes(key) || needed.includes(key)
-      ? [...new Set(readers.of(key).map(constructName))].sort() : [],
+    readBy: present.includes(key) || needed.includes(key) ? names(readers.of(key)) : [],
+    overriddenIn: [...new Set(readers.overriding(key))].sort(),
     podsWithOldValue: secret ? readers.podsWithOldValue(secret, key) : [],
   })).filter(({ key, podsWithOldValue }) => [...present, ...needed].includes(key) || podsWithOldValue.length > 0);
 }
@@ -34,8 +37,10 @@ export function keyStates(
 export function rowsOf(states: KeyState[]): string[][] {
   const stateOf = ({ isMissing, podsWithOldValue: pods }: KeyState): string =>
     isMissing ? 'missing' : pods.length > 0 ? `old value in ${listed(pods)}` : 'set';
+  const readersOf = ({ readBy, overriddenIn }: KeyState): string =>
+    (readBy.join(', ') || '-') + (overriddenIn.length > 0 ? ` (overridden in ${overriddenIn.join(', ')})` : '');
   return [
     ['SECRET', 'KEY', 'READ BY', 'STATE'],
-    ...states.map((state) => [state.secret, state.key, state.readBy.join(', ') || '-', stateOf(state)]),
+    ...states.map((state) => [state.secret, state.key, readersOf(state), stateOf(state)]),
   ];
 }

@@ -11,8 +11,10 @@ export class Readers {
 
   /** Returns the workloads that get a key. */
   public of(key: string): KubeObject[] {
-    return this.live.ofType(...WORKLOADS).filter((workload) =>
-      this.targetsOf(workload).some(({ part }) => part === undefined || part === `key ${key}`));
+    return this.live.ofType(...WORKLOADS).filter((workload) => {
+      const uses = this.targetsOf(workload).filter(({ part }) => part === undefined || part === `key ${key}`);
+      return uses.length > this.overridingContainers(workload, key).length;
+    });
   }
 
   /** Returns the names of the workloads that declare a key, or can't start without it. */
@@ -27,10 +29,7 @@ export class Readers {
 
   /** Returns the names of the workloads that get all keys as variables, but have a variable of this name. */
   public overriding(key: string): string[] {
-    const overrides = ({ env, envFrom }: any): boolean =>
-      mapsIn(envFrom).some(({ secretRef, prefix }) => secretRef?.name === this.name && !prefix)
-      && mapsIn(env).some(({ name, valueFrom }) => name === key && valueFrom?.secretKeyRef?.name !== this.name);
-    return this.live.ofType(...WORKLOADS).filter((one) => containersOf(podTemplateOf(one).spec).some(overrides))
+    return this.live.ofType(...WORKLOADS).filter((one) => this.overridingContainers(one, key).length > 0)
       .map(constructName);
   }
 
@@ -65,6 +64,12 @@ export class Readers {
   public podsWithOldValue(secret: KubeObject, key: string): string[] {
     const uses = this.uses().filter((use) => use.key === undefined || use.key === key);
     return [...new Set(uses.flatMap((use) => stalePods({ ...use, key }, secret)).map(({ metadata }) => metadata.name))];
+  }
+
+  private overridingContainers(workload: KubeObject, key: string): unknown[] {
+    return containersOf(podTemplateOf(workload).spec).filter(({ env, envFrom }: any) =>
+      mapsIn(envFrom).some(({ secretRef, prefix }) => secretRef?.name === this.name && !prefix)
+      && mapsIn(env).some(({ name, valueFrom }) => name === key && valueFrom?.secretKeyRef?.name !== this.name));
   }
 
   private uses(): ReturnType<typeof secretUses> {

@@ -6,6 +6,9 @@ import { parseDotenv } from './dotenv';
 const MAX_KEYS = 5000;
 /** What Kubernetes accepts as the key of a Secret. */
 export const KEY = /^[-.\w]{1,253}$/;
+const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/.source;
+/** A key in JSON, with its value or the first character of a list or an object. */
+const MEMBER = new RegExp(`(${STRING})\\s*:\\s*(${STRING}|[-+.\\w]+|[[{])`, 'g');
 
 /** Returns the variables of a dotenv file or of a JSON object. Its errors quote no part of the file. */
 export function variablesOfFile(bytes: Buffer): Map<string, Buffer> {
@@ -33,7 +36,7 @@ function parseJson(text: string): Map<string, string> {
   if (!isMap(parsed)) {
     throw new InputError('the file begins like JSON, so it must be one whole object, as in {"KEY": "value"}');
   }
-  return new Map(Object.entries(parsed).map(([key, value], i) => {
+  const values = new Map(Object.entries(parsed).map(([key, value], i) => {
     if (!KEY.test(key)) {
       throw new InputError(`key ${i + 1} of the JSON object must have only letters, digits, "-", "_" and ".": `
         + 'rename it');
@@ -44,6 +47,20 @@ function parseJson(text: string): Map<string, string> {
     }
     return [key, value];
   }));
+  requireOneValueEach(text);
+  return values;
+}
+
+/** The parser keeps only the last value of a key. Those are valid here, so a list or an object is an earlier one. */
+function requireOneValueEach(json: string): void {
+  const written = new Map<string, string>();
+  for (const [, name, value] of json.matchAll(MEMBER)) {
+    const [key, text] = [JSON.parse(name), value.startsWith('"') ? JSON.parse(value) : value];
+    if (/^[[{]/.test(value) || (written.get(key) ?? text) !== text) {
+      throw new InputError(`${key} must be in the JSON object only once, got two values: remove one of them`);
+    }
+    written.set(key, text);
+  }
 }
 
 /** Windows PowerShell redirects to UTF-16. The decoder drops a byte order mark. */

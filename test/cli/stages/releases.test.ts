@@ -93,6 +93,8 @@ describe.each([['its record', () => {}], ['a record of 0.5.0', forgetVariables]]
 
       await project.expect('IMAGE=acme/api:3 production rollback');
       expect([running(), state()]).toEqual(['acme/api:2 hi', before]);
+      await project.expect('production history', 0, /\n\nThe version of 2 is running, since the rollback 4\. .*$/);
+      await project.expect('production history 1', 0, /To go back to 1: \S+production rollback 1$/);
       await project.expect('production rollback 1');
       expect([running(), state()]).toEqual(['acme/api:1 hello', before]);
     });

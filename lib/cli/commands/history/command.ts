@@ -1,7 +1,7 @@
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { deployNumbered, numberIn, previousOf, readHistory } from '../../releases';
+import { deployNumbered, numberIn, previousOf, readHistory, undoneIn } from '../../releases';
 import { Command, ExitCode, formatOption } from '../../terminal';
-import { historyTable, wayBack } from './text';
+import { afterRollback, historyTable, wayBack } from './text';
 
 /** `cdk8s-patterns history`. */
 export const command: Command = {
@@ -15,8 +15,10 @@ export const command: Command = {
     const goal = number === undefined ? previousOf(history) : deployNumbered(number, history, session.namespace);
     const deploys = (number === undefined ? history : [goal!])
       .map(({ id: _, images, ...rest }) => ({ ...rest, images: Object.fromEntries(images) }));
+    const rollback = number === undefined ? undoneIn(history)?.rollback : undefined;
+    const advice = rollback?.result === 'deployed' ? [afterRollback(rollback)] : goal && wayBack(goal, session);
     invocation.print(invocation.options.format === 'json' ? JSON.stringify({ deploys }, undefined, 2)
-      : [historyTable(session.namespace, history), ...goal ? ['', ...wayBack(goal, session)] : []].join('\n'));
+      : [historyTable(session.namespace, history), ...advice ? ['', ...advice] : []].join('\n'));
     return ExitCode.OK;
   },
 };

@@ -42,6 +42,12 @@ export function wayBack(deploy: NumberedDeploy, session: Session): string[] {
   ].map(forTerminal);
 }
 
+/** Returns the line that takes the place of the way back after a rollback, whose goal is running. */
+export function afterRollback({ number, goal }: NumberedDeploy): string {
+  return forTerminal(`The version of ${goal} is running, since the rollback ${number}. `
+    + 'For the way to another version, add its number to this command.');
+}
+
 /** The project of `init` takes its image and its stage from these variables, which no commit has. */
 function variablesOf(deploy: NumberedDeploy): string[] {
   const { sources, variables = { IMAGE: mainImageOf(deploy) } } = deploy;

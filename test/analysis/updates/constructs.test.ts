@@ -125,6 +125,23 @@ describe('the findings for the backups of an existing database', () => {
     expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('restore-ignored')).toBe(is);
   });
 
+  test.each([['data', true], ['scratch', false]])('a restore beside a claim with %s is ignored: %s', (volume, is) => {
+    const live = applied(database({ backup: { store, path: 'used' } }), {}, { replicas: 0 });
+    const { name, namespace } = live.find(({ kind }) => kind === 'StatefulSet').metadata;
+    const metadata = {
+      name: volume === 'data' ? `data-${name}-0` : `copy-${name}-6f4ad9-x7k2p-scratch`,
+      namespace,
+      uid: '2',
+      labels: { 'app.kubernetes.io/instance': name },
+    };
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: {} };
+    const restored = database({ ...source(), backup: { store, path: 'new' } });
+
+    const { findings } = analyzeUpdate(live, restored, { others: [claim] });
+
+    expect(findings.some(({ rule }) => rule === 'restore-ignored')).toBe(is);
+  });
+
   test.each([
     ['runs', false, 3], ['hibernates', true, 0], ['is down', false, 0],
   ])('a passphrase that comes or goes stops the backups of a cluster that %s', (_, hibernate, readyReplicas) => {

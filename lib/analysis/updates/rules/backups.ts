@@ -1,4 +1,5 @@
 import { KubeObject, podTemplateOf } from '../../objects';
+import { claimTemplatesOf } from '../claims';
 import { differences } from '../differences';
 import { Finding, finding } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
@@ -22,8 +23,11 @@ function* restoreSource({ before, after, status }: Change, update: Update, old: 
     return;
   }
   const isStopped = before.spec.replicas === 0;
+  // a drill and a copy of the past also have claims with the label of the cluster
+  const isOfMember = ({ metadata: { name, deletionTimestamp } }: KubeObject): boolean => !deletionTimestamp
+    && claimTemplatesOf(before).some(({ metadata }) => name.startsWith(`${metadata.name}-${before.metadata.name}-`));
   const hasData = isStopped
-    ? ofInstance(after, update.before, 'PersistentVolumeClaim').some(({ metadata }) => !metadata.deletionTimestamp)
+    ? ofInstance(after, update.before, 'PersistentVolumeClaim').some(isOfMember)
     : status === undefined || status.readyReplicas > 0;
   // a restore that has failed uses the corrected source
   const isRestoring = !isStopped && old.restoreFrom !== undefined;

@@ -162,7 +162,8 @@ describe('load', () => {
 
   test.each([['INT', 'before'], ['KILL', 'before'], ['KILL', 'after']])(
     'runs a script once if it is repeated after SIG%s %s its commit', async (signal, when) => {
-      const [table, pause] = [`once_${signal}_${when}`.toLowerCase(), `select ${IS_MYSQL ? '' : 'pg_'}sleep(12)`];
+      const table = `once_${signal}_${when}`.toLowerCase();
+      const pause = `select ${IS_MYSQL ? '' : 'pg_'}sleep(seconds) from pause_${table}`;
       const isPausing = IS_MYSQL ? `information_schema.processlist where info like 'select sleep%'`
         : `pg_stat_activity where wait_event = 'PgSleep'`;
       const asOwner = IS_MYSQL ? '' : 'set role target;';
@@ -170,7 +171,9 @@ describe('load', () => {
       const until = (query: string): string =>
         `until cli shell database --database target 2> /dev/null <<< "select 'seen' from ${query};" | grep seen; do
           kill -0 $!; done`;
-      await sql('target', `${asOwner} create table ${table} (id serial primary key, n int)`);
+      await sql('target', `${asOwner} create table ${table} (id serial primary key, n int);
+        create table pause_${table} (seconds int primary key);
+        insert into pause_${table} values (${signal === 'INT' ? 120 : 25})`);
 
       // a stopped command doesn't learn of the commit
       const first = await developer.sh(`echo 'insert into ${table} (n) values (1); ${pause};' > once
@@ -178,6 +181,7 @@ describe('load', () => {
         ${until(isPausing)}
         ${when === 'after' ? `kill -STOP $!; ${until(table)}` : ''}
         kill -${signal} -$!; wait -f $!`);
+      await sql('target', `update pause_${table} set seconds = 0`);
       const second = await developer.sh(`${LOAD} once`);
 
       expect([first.code === 0, first.stderr.includes('Loaded.')]).toEqual([false, false]);

@@ -102,13 +102,13 @@ function preview(app: App): StageValues {
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT, cluster });
   const chart = chartIn(app, process.env.NAMESPACE ?? 'starter-preview');
 
-  // The account of ci/accounts.yaml creates the namespace, and then gets its rights in it from this binding.
-  const ciAccount = { kind: 'ServiceAccount', name: 'ci-preview', namespace: 'starter-production' };
+  // The account of ci/previews.yaml creates the namespace, and then gets its rights in it from this binding.
+  const ciAccount = { kind: 'ServiceAccount', name: 'ci-preview', namespace: 'starter-ci' };
   new ApiObject(chart, 'ci', {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'RoleBinding',
     metadata: { name: 'ci-preview' },
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'starter-deployer' },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'starter-preview' },
     subjects: [ciAccount],
   });
 

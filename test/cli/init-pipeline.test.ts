@@ -9,7 +9,9 @@ import { Project, newProject, stagesOf } from './new-project';
 const WORKFLOW = '.github/workflows/my-shop.yml';
 const workflowOf = (project: Project) => parse(project[WORKFLOW]);
 const stepsOf = (workflow: any): any[] => Object.values<any>(workflow.jobs).flatMap(({ steps }) => steps);
-const accountsOf = (project: Project) => parseAllDocuments(project['ci/accounts.yaml']).map((one) => one.toJS());
+const accountsOf = (project: Project, file = 'accounts') =>
+  parseAllDocuments(project[`ci/${file}.yaml`]).map((one) => one.toJS());
+const pluralOf = (kind: string) => `${kind.toLowerCase()}s`.replace(/ss$/, 'ses').replace(/ys$/, 'ies');
 const hasBinding = (project: Project) =>
   stagesOf(project, { STAGE: 'preview' }).preview.some(({ metadata }) => metadata.name === 'ci-preview');
 
@@ -19,11 +21,11 @@ describe('the workflow of init', () => {
     const withSecrets = Object.values<any>(workflow.jobs).filter((job) => JSON.stringify(job).includes('secrets.'));
 
     expect(stepsOf(workflow).filter(({ run }) => run?.includes('${{'))).toEqual([]);
-    expect(Object.keys(workflow.on)).toEqual(['push', 'pull_request', 'pull_request_target']);
-    // only a job without a checkout runs for the last event
-    expect([workflow.on.pull_request_target, workflow.jobs.test.if, workflow.jobs.deploy.needs])
-      .toEqual([{ types: ['closed'] }, `github.event.action != 'closed'`, 'test']);
-    expect(workflow.jobs['remove-preview'].steps.filter(({ uses }: any) => uses)).toEqual([]);
+    expect(Object.keys(workflow.on)).toEqual(['push', 'pull_request', 'schedule']);
+    expect([workflow.jobs.test.if, workflow.jobs.deploy.needs])
+      .toEqual([`github.event_name != 'schedule' && github.event.action != 'closed'`, 'test']);
+    // actionlint doesn't check this value
+    expect(workflow.concurrency.queue).toBe('max');
     expect(withSecrets.map((job) => job.if.includes('head.repo.full_name == github.repository'))).toEqual([true, true]);
   });
 
@@ -57,17 +59,46 @@ describe('the workflow of init', () => {
   test.each(Object.keys(PROFILES))('has an account with rights for the objects of the profile %s', async (profile) => {
     const project = await newProject(`--cache=none --profile=${profile} --network-policies=enforced`);
     const granted = accountsOf(project).flatMap(({ rules = [] }) => rules.flatMap(({ apiGroups }: any) => apiGroups));
-    const ofAdmin = ['v1', 'apps', 'autoscaling', 'batch', 'policy', 'networking.k8s.io'];
+    const ofAdmin = ['v1', 'apps', 'autoscaling', 'batch', 'policy', 'networking.k8s.io', 'rbac.authorization.k8s.io'];
 
     const groups = stagesOf(project).production.map(({ apiVersion }) => apiVersion.split('/')[0]);
 
     expect(groups.filter((group) => ![...granted, ...ofAdmin].includes(group))).toEqual([]);
   });
 
+  test.each(Object.keys(PROFILES))('admits the kinds and annotations of a preview on %s', async (profile) => {
+    const project = await newProject(`--profile=${profile} --network-policies=enforced`);
+    const [policy, , role] = accountsOf(project, 'previews');
+    const listed = parse(policy.spec.variables.find(({ name }: any) => name === 'annotations').expression);
+    const { preview } = stagesOf(project, { STAGE: 'preview' });
+    const isGranted = (group: string, resource: string) =>
+      role.rules.some(({ apiGroups, resources }: any) => apiGroups.includes(group) && resources.includes(resource));
+
+    const used = preview.filter(({ kind }) => !['Namespace', 'StorageClass'].includes(kind)).flatMap((object) => [
+      [object.apiVersion.replace(/\/?v1.*/, ''), pluralOf(object.kind)],
+      ...(object.rules ?? []).flatMap((rule: any) => rule.resources.map((one: string) => [rule.apiGroups[0], one])),
+    ]);
+    const annotations = preview.filter(({ kind }) => ['Namespace', 'Service', 'Ingress'].includes(kind))
+      .flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
+
+    expect(used.filter(([group, resource]) => !isGranted(group, resource))).toEqual([]);
+    expect(annotations.filter((key) => !new RegExp(`^(${listed.join('|')})$`).test(key))).toEqual([]);
+  });
+
+  test('keeps the tokens out of the namespaces of all stages', async () => {
+    const project = await newProject('--cache=none');
+
+    const tokens = [...accountsOf(project), ...accountsOf(project, 'previews')].filter(({ kind }) => kind === 'Secret');
+
+    expect(tokens.map(({ metadata }) => metadata.namespace)).toEqual(['my-shop-ci', 'my-shop-ci']);
+  });
+
   test('has no previews for a team with only a namespace', async () => {
     const project = await newProject('--namespace-only');
 
-    expect(project[WORKFLOW]).not.toContain('preview');
+    expect(project[WORKFLOW]).not.toMatch(/preview|schedule|closed/);
+    expect([project['ci/previews.yaml'], project['ci/kubeconfig']])
+      .toEqual([undefined, expect.stringContaining('namespace=my-shop-production\n')]);
     expect(accountsOf(project).map(({ metadata, roleRef }) => [metadata.namespace, roleRef?.name]))
       .toEqual([undefined, undefined, 'admin'].map((role) => ['my-shop-production', role]));
     expect(hasBinding(project)).toBe(false);
@@ -77,7 +108,7 @@ describe('the workflow of init', () => {
     const [usual, project] = [await newProject('--cache=none'), await newProject('--no-workflow')];
 
     expect(Object.keys(usual).filter((file) => !(file in project)).sort())
-      .toEqual([WORKFLOW, 'ci/accounts.yaml', 'ci/kubeconfig']);
+      .toEqual([WORKFLOW, 'ci/accounts.yaml', 'ci/kubeconfig', 'ci/previews.yaml']);
     expect([usual, project].map(hasBinding)).toEqual([true, false]);
   });
 });

@@ -4,12 +4,15 @@ on:
   push:
     branches: [main]
   pull_request:
-  # GitHub omits pull_request if there is a conflict. This event has all rights, so its job must check out no code.
-  pull_request_target:
-    types: [closed]
+    types: [opened, synchronize, reopened, closed]
+  # GitHub omits the event `closed` if the pull request has a conflict, so its preview is deleted at night.
+  schedule:
+    - cron: 17 3 * * *
 
-# One run at a time for production, and one for each pull request.
-concurrency: starter-${{ github.event.number || 'production' }}
+# One run at a time for production, and one for each pull request. No run replaces another one that waits.
+concurrency:
+  group: starter-${{ github.event.number || github.event_name }}
+  queue: max
 
 permissions:
   contents: read
@@ -27,7 +30,7 @@ defaults:
 jobs:
   # It has no credentials, so it also runs for a fork. Add the tests of your app.
   test:
-    if: github.event.action != 'closed'
+    if: github.event_name != 'schedule' && github.event.action != 'closed'
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
@@ -49,10 +52,22 @@ jobs:
     runs-on: ubuntu-latest
     # Each environment has its own secret KUBECONFIG.
     environment: ${{ github.event_name == 'push' && 'production' || 'preview' }}
-    permissions: { contents: read, packages: write }
+    permissions: { contents: read, pull-requests: read, packages: write }
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
+      - name: Refuse to repeat the run of an older commit
+        if: github.event_name == 'push' && github.run_attempt > 1
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: test "$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/$GITHUB_REF_NAME" --jq .object.sha)" = "$GITHUB_SHA"
+      - name: Refuse the preview of an older commit, or of a closed pull request
+        if: github.event_name == 'pull_request' && github.run_attempt > 1
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.number }}
+          COMMIT: ${{ github.event.pull_request.head.sha }}
+        run: test "$(gh api "repos/$GITHUB_REPOSITORY/pulls/$NUMBER" --jq '.state + " " + .head.sha')" = "open $COMMIT"
       - uses: actions/setup-node@v5
         with: { node-version: 26, package-manager-cache: false }
       - uses: docker/setup-qemu-action@v3
@@ -78,11 +93,6 @@ jobs:
           printf %s "${CONFIG:?set the secret KUBECONFIG of this environment}" > "$RUNNER_TEMP/kubeconfig"
           echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
           echo "IMAGE=$REPOSITORY:build-$GITHUB_RUN_NUMBER@$DIGEST" >> "$GITHUB_ENV"
-      - name: Refuse to repeat the run of an older commit
-        if: github.event_name == 'push' && github.run_attempt > 1
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: test "$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/$GITHUB_REF_NAME" --jq .object.sha)" = "$GITHUB_SHA"
       - name: Deploy production
         if: github.event_name == 'push'
         run: exec sh bin/production deploy
@@ -95,16 +105,25 @@ jobs:
           printenv SETTINGS | sh bin/preview secrets set --from-env-file - --no-restart
           exec sh bin/preview deploy
 
-  remove-preview:
-    if: github.event.action == 'closed' && github.event.pull_request.head.repo.full_name == github.repository
+  remove-previews:
+    if: >-
+      github.event_name == 'schedule' || (github.event.action == 'closed' &&
+      github.event.pull_request.head.repo.full_name == github.repository && github.actor != 'dependabot[bot]')
     runs-on: ubuntu-latest
     environment: preview
+    permissions: { pull-requests: read }
     steps:
-      - name: Delete the preview with its data
+      - name: Delete the previews of closed pull requests, with their data
         working-directory: ${{ runner.temp }}
         env:
           CONFIG: ${{ secrets.KUBECONFIG }}
-          NAMESPACE: starter-pr-${{ github.event.number }}
+          GH_TOKEN: ${{ github.token }}
         run: |
           printf %s "${CONFIG:?set the secret KUBECONFIG of this environment}" > kubeconfig
-          kubectl --kubeconfig kubeconfig delete namespace "$NAMESPACE" --ignore-not-found
+          export KUBECONFIG=kubeconfig
+          numbers=$(kubectl get namespaces --output=name | sed -nE 's|^namespace/starter-pr-([0-9]+)$|\1|p')
+          for number in $numbers; do
+            state=$(gh api "repos/$GITHUB_REPOSITORY/pulls/$number" --jq .state) || code=1
+            [ "$state" != closed ] || kubectl delete namespace "starter-pr-$number" --ignore-not-found || code=1
+          done
+          exit "${code:-0}"

@@ -37,7 +37,7 @@ export class SmallProject extends Project {
     this.edit('deploy/main.ts',
       ['port: 8080,', `$& replicas: 2, command: ${JSON.stringify(['sh', '-c', SERVER])},`],
       [`['bin/worker']`, `['sh', '-c', 'trap exit TERM; sleep 86400 & wait']`],
-      ['Duration.seconds(20)', 'Duration.seconds(2)'],
+      ['Duration.minutes(1)', 'Duration.seconds(2)'],
       [`['bin/nightly']`, `['echo'], args: ['night of', '$(PGSSLMODE)']`],
       [`['bin/migrate']`, `['echo', 'migrated']`],
     );
@@ -93,7 +93,7 @@ export class SmallProject extends Project {
 
   private async removeFromCluster(): Promise<void> {
     const stages = ['production', 'staging', 'pr-7'].map((stage) => `${NAMESPACE}-${stage}`);
-    await this.type('kubectl delete --ignore-not-found -f ci/accounts.yaml');
+    await this.type('kubectl delete --ignore-not-found -f ci');
     await kubectl(['delete', 'priorityclass', ...stages, '--ignore-not-found']);
     await kubectl(['delete', 'namespace', ...stages, '--ignore-not-found'], { seconds: 600 });
   }

@@ -31,31 +31,38 @@ export function pipelineFiles({ name, image }: Project, folder: string, hasPrevi
     ['[main]', existsSync(root) && has('master') && !has('main') ? '[master]' : '[main]'],
     registry === 'ghcr.io'
       ? [/secrets.REGISTRY_USERNAME[^]*?REGISTRY_PASSWORD/, 'github.actor }}\n          password: ${{ github.token']
-      : [/ {4}permissions: .*\n/, ''],
+      : [', packages: write', ''],
     ...hasPreviews ? [] : WITHOUT_PREVIEWS,
   ];
-  const accounts = read('accounts.yaml');
+  // a team that has only its namespace keeps the account there
+  const inProduction = (file: string): string =>
+    templateFile(`ci/${file}`).replace(/\bstarter-ci\b/g, 'starter-production').replace(/\bstarter\b/g, name);
   return {
     [relative(resolve(folder), join(root, '.github', 'workflows', `${name}.yml`))]:
       edits.reduce((text, [old, next]) => replaced(text, old, next), read('workflow.yml')),
-    'ci/accounts.yaml': hasPreviews ? accounts : withinNamespace(accounts, name),
-    [KUBECONFIG_SCRIPT]: read('kubeconfig'),
+    ...hasPreviews
+      ? { 'ci/accounts.yaml': read('accounts.yaml'), 'ci/previews.yaml': read('previews.yaml') }
+      : { 'ci/accounts.yaml': withinNamespace(inProduction('accounts.yaml'), name) },
+    [KUBECONFIG_SCRIPT]: hasPreviews ? read('kubeconfig') : inProduction('kubeconfig'),
   };
 }
 
 const WITHOUT_PREVIEWS: [RegExp, string][] = [
-  [/ {2}# GitHub omits[^]*?types: .*\n/, ''],
-  [/ {4}if: github.event.action != 'closed'\n/, ''],
+  [/ {4}types: [^]*?cron: .*\n/, ''],
+  [/ {4}if: github.event_name != 'schedule'.*\n/, ''],
   [/if: >-\n.*\n.*/, 'if: github.event_name == \'push\''],
   [/# Each environment.*\n.*/, '# This environment has the secret KUBECONFIG.\n    environment: production'],
+  [/, pull-requests: read/, ''],
+  [/ {6}- name: Refuse the preview[^]*?run: .*\n/, ''],
   [/ {8}if: github.event_name == 'push'\n/, ''],
   [/ {6}- name: Deploy the preview[^]*/, ''],
 ];
 
-/** The first three objects are in the namespace, whose administrator may bind the ClusterRole admin. */
+/** The three objects after the Namespace need only its administrator, who may bind the ClusterRole admin. */
 function withinNamespace(accounts: string, name: string): string {
-  const own = `${accounts.split('\n---\n').slice(0, 3).join('\n---\n')}\n`;
-  return replaced(replaced(own, `${name}-deployer`, 'admin'), 'the cluster\'s administrator applies', 'you apply');
+  const own = accounts.split('\n---\n').slice(1, 4).join('\n---\n');
+  const usage = '# The account of CI. Apply this folder with kubectl apply -f ci.';
+  return `${usage}\n${replaced(own, `${name}-deployer`, 'admin')}\n`;
 }
 
 function repositoryAround(folder: string): string | undefined {

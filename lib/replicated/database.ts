@@ -8,7 +8,8 @@ import { Login, inObjectName, secretOf } from './login';
 export interface Database {
   /**
    * The name: lower-case letters, digits and '_', at most 63 characters, starting with a letter and not ending with '_'. A new name creates a new,
-   * empty database. The previous one remains in the cluster with its data and its owner, until you rename or drop it.
+   * empty database. The previous one remains in the cluster with its data, until you rename or drop it. The login of an owner
+   * or a user that is no longer declared is locked.
    */
   readonly name: string;
 

@@ -14,7 +14,7 @@ import { ephemeralData } from './rules/ephemeral-data';
 import { duplicates, ignoredChanges } from './rules/ignored';
 import { irreversible } from './rules/irreversible';
 import { jobs } from './rules/jobs';
-import { remainingLogins } from './rules/logins';
+import { removedLogins } from './rules/logins';
 import { memberSettings } from './rules/member-settings';
 import { openGates } from './rules/migrations';
 import { networkPolicies } from './rules/network-policies';
@@ -38,7 +38,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings, remainingLogins, staleIdentity,
+  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings, removedLogins, staleIdentity,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [

@@ -121,9 +121,9 @@ class RestoredMembers(OwnPathTest):
         controller.is_restored, controller.leader = True, 'shop-0'
         with mock.patch.multiple(engine, Marker=lambda *_: self.marker, hosts=lambda *_: {'shop-0': ''}, provisionable=mock.DEFAULT), \
                 mock.patch.object(engine.provisioning, 'provision', side_effect=[OSError(), None]):
-            self.assertRaises(OSError, controller.provision, {'name': 'shop'})
+            self.assertRaises(OSError, controller.provision, {'name': 'shop', 'databases': []})
             self.marker.change.assert_not_called()
-            controller.provision({'name': 'shop'})
+            controller.provision({'name': 'shop', 'databases': []})
         self.marker.change.assert_called_once_with({'unprovisioned': None})
 
 

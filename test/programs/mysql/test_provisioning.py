@@ -29,6 +29,29 @@ def statements(*databases, **found):
             if ' attribute ' not in statement]
 
 
+class RemovedUsers(unittest.TestCase):
+    def locked(self, **records):
+        found = {'records': {'alice': record('my_shop'), 'manual': None, **records}}
+        declared = [{**SHOP, 'users': [{'name': 'waiting'}]}]
+        statements = provisioning.lock_removed(declared, found)
+        return [re.match("alter user '(.*)'@'%' account lock ", statement)[1] for statement in statements]
+
+    def test_are_locked_also_with_the_privileges_of_an_owner(self):
+        self.assertEqual(['admin', 'bob', 'reader'], self.locked(
+            admin={**record('my_shop'), 'owns': False}, bob=record('stock'), reader=record('my_shop', 'read-only')))
+
+    def test_are_locked_only_once(self):
+        self.assertEqual([], self.locked(bob={**record('stock'), 'locked': True}))
+
+    def test_do_not_include_previous_owners_and_users_that_wait_for_a_secret(self):
+        self.assertEqual([], self.locked(
+            former={**record('my_shop'), 'owns': True}, older=record('my_shop'), waiting=record('stock', 'read-only')))
+
+    def test_are_unlocked_when_they_are_declared_again(self):
+        found = {**PROVISIONED, 'records': {'alice': {**record('my_shop'), 'locked': True}}}
+        self.assertRegex(provisioning.statements([SHOP], found)[0], "^alter user 'alice'@'%' account unlock .*null")
+
+
 class ProvisioningStatements(unittest.TestCase):
     def test_are_empty_if_everything_is_as_declared(self):
         self.assertEqual([], statements(SHOP, STOCK))
@@ -101,7 +124,7 @@ class Provision(unittest.TestCase):
         def sql(text):
             executed.append(text)
             return json.dumps(found)
-        provisioning.provision(sql, databases)
+        provisioning.provision(sql, databases, databases)
         return executed
 
     def test_runs_all_statements_in_one_session(self):
@@ -109,7 +132,8 @@ class Provision(unittest.TestCase):
         self.assertEqual((provisioning.FOUND, 8), (query, changes.count(';\n')))
 
     def test_only_queries_the_server_if_nothing_has_to_change(self):
-        self.assertEqual([provisioning.FOUND], self.executed(PROVISIONED, SHOP, STOCK))
+        records = {name: {**older, 'owns': True} for name, older in PROVISIONED['records'].items()}
+        self.assertEqual([provisioning.FOUND], self.executed({**PROVISIONED, 'records': records}, SHOP, STOCK))
 
 
 if __name__ == '__main__':

@@ -96,6 +96,39 @@ class RealServer(unittest.TestCase):
         self.provision(declared)
         self.assertEqual(before, dump())
 
+    def test_removed_users_are_locked_until_they_are_declared_again(self):
+        users = {'l_reader': 'read-only', 'l_admin': 'owner'}
+        declared = database('l', 'l', users), database('l2', 'l2')
+        self.provision(*declared)
+        self.login('l_admin', 'l', 'create table t ()')
+        self.sql('create role l_manual login in role "l:read-only"')
+
+        def can_log_in():
+            return [name for name in ('l', *users, 'l_manual', 'l2')
+                    if self.allowed(name, 'l2' if name == 'l2' else 'l', 'select')[0]]
+        self.provision(database('l', 'l'))
+        self.assertEqual(['l', 'l_manual'], can_log_in())
+        self.sql('alter role l_admin login')
+        self.provision(database('l', 'l'))
+        self.assertEqual(['l', 'l_admin', 'l_manual'], can_log_in())
+        self.provision(*declared)
+        self.assertEqual(['l', 'l_reader', 'l_admin', 'l_manual', 'l2'], can_log_in())
+        self.assertEqual([True], self.allowed('l_reader', 'l', 'table t'))
+
+    def test_a_user_that_waits_for_its_secret_and_a_previous_owner_are_not_locked(self):
+        self.provision(database('m', 'm1', {'m_user': 'read-only'}))
+        changed = database('m', 'm2', {'m_user': 'read-only'})
+        for ready in ([], [{**changed, 'users': []}]):
+            provisioning.provision(self.sql, ready, {**OPTIONS, 'databases': [changed]})
+            self.assertEqual([True, True], self.allowed('m1', 'm', 'select') + self.allowed('m_user', 'm', 'select'))
+
+    def test_a_user_cannot_remove_its_mark(self):
+        self.provision(database('n', 'n', {'n_user': 'read-only'}))
+        self.allowed('n_user', 'n', 'alter role n_user reset cdk8s_patterns.login', 'alter role n_user reset all',
+                     'alter role n_user set cdk8s_patterns.login = locked')
+        self.provision(database('n', 'n'))
+        self.assertEqual([False], self.allowed('n_user', 'n', 'select'))
+
     def test_attributes_are_set_and_reset(self):
         query = "select rolconnlimit, current_setting('search_path') from pg_roles where rolname = user"
         self.provision(database('d', 'd', connectionLimit=3, searchPath=['$user', 'My "x"; \'%s \\ü']))

@@ -13,7 +13,7 @@ BINDING = {'source': 'dead', 'to': 'q', 'destination': 'letters', 'key': ''}
 POLICY = {'name': 'small', 'pattern': '^tmp', 'definition': {'max-length': 9}, 'apply-to': 'queues', 'priority': 0}
 
 
-def changes(accounts, virtual_hosts, record=None, blocker=None, **found):
+def changes(accounts, virtual_hosts, record=None, blocker=None, waiting=(), **found):
     """All PUT, POST and DELETE requests. `found`: the existing objects, by the first segment of their path. `record` is updated in place."""
     management, requests, record = mock.Mock(), [], {} if record is None else record
     policies = {policy['name']: policy for policy in found.pop('policies', [])}
@@ -29,7 +29,8 @@ def changes(accounts, virtual_hosts, record=None, blocker=None, **found):
         policies.get(path[-1]) if path[0] == 'policies' else found.get('permissions' if path[-1] == 'permissions' else path[0]))
     management.put.side_effect = management.post.side_effect = put
     management.delete.side_effect = lambda *path: requests.append(path)
-    provisioning.provision(management, accounts, virtual_hosts, blocker)
+    declared = [*waiting, *(account['owner'] for account in accounts)]
+    provisioning.provision(management, accounts, virtual_hosts, declared, blocker)
     return requests
 
 
@@ -39,6 +40,28 @@ def account_changes(account, user=None, permissions=(), record=None):
 
 def virtual_host_changes(virtual_host, **found):
     return changes([], [{**EMPTY, **virtual_host}], **found)
+
+
+class RemovedAccounts(unittest.TestCase):
+    USER = {**EXISTING, 'tags': ['monitoring']}
+    LOCK = (('users', 'shop'), {'password_hash': '', 'tags': 'monitoring'})
+
+    def test_lose_their_password_once_and_keep_their_tags(self):
+        record = {}
+        account_changes(SHOP, record=record)
+        self.assertEqual([[self.LOCK], []], [changes([], [], record, waiting=['other'], users=self.USER) for _ in 'ab'])
+
+    def test_are_found_in_a_record_without_the_list_of_accounts(self):
+        record = {'permissions of shop': ['/'], 'vhost-limits of other': ['max-queues']}
+        self.assertEqual([self.LOCK], changes([], [], record, users=self.USER))
+
+    def test_do_not_include_deleted_users_and_those_that_wait_for_a_secret(self):
+        self.assertEqual([], changes([], [], {'accounts': ['shop']}))
+        self.assertEqual([], changes([], [], {'accounts': ['shop']}, waiting=['shop'], users=self.USER))
+
+    def test_get_their_password_when_they_are_declared_again(self):
+        ((_, body),) = account_changes({**SHOP, 'permissions': {}}, {**EXISTING, 'password_hash': ''})
+        self.assertTrue(password_hash.matches('long enough', body['password_hash']))
 
 
 class ProvisionAccounts(unittest.TestCase):
@@ -124,7 +147,7 @@ class ProvisionVirtualHosts(unittest.TestCase):
         record = {}
         with self.assertRaisesRegex(OSError, '^no plugins$'):
             changes([SHOP], [{**EMPTY, 'queues': [ORDERS]}], record, 'no plugins', queues={'type': 'classic'})
-        self.assertEqual({'permissions of shop': ['/']}, record)
+        self.assertEqual({'accounts': ['shop'], 'permissions of shop': ['/']}, record)
 
     def test_a_rejected_policy_blocks_neither_queues_nor_accounts(self):
         def put(path, *_):
@@ -132,7 +155,7 @@ class ProvisionVirtualHosts(unittest.TestCase):
                 raise urllib.error.HTTPError('', 400, 'Validation\nfailed', {}, None)
         management = mock.Mock(**{'get.return_value': None, 'put.side_effect': put})
         with self.assertRaisesRegex(OSError, '^the policy small in shop is rejected: HTTP Error 400: Validation failed$'):
-            provisioning.provision(management, [SHOP], [{**EMPTY, 'policies': [POLICY], 'queues': [ORDERS]}])
+            provisioning.provision(management, [SHOP], [{**EMPTY, 'policies': [POLICY], 'queues': [ORDERS]}], ['shop'])
         self.assertLessEqual({'queues', 'users'}, {call.args[0][0] for call in management.put.call_args_list})
 
 
@@ -154,7 +177,7 @@ class ManualChanges(unittest.TestCase):
         (_, user), *deleted = account_changes(self.ACCOUNT, {**EXISTING, 'tags': ['management', 'monitoring']}, permissions, record)
         self.assertEqual('management', user['tags'])
         self.assertEqual([('user-limits', 'shop', 'max-channels'), ('permissions', '/', 'shop')], deleted)
-        self.assertEqual({}, record)
+        self.assertEqual({'accounts': ['shop']}, record)
 
     def test_a_default_queue_type_set_by_hand_remains(self):
         self.assertEqual([], virtual_host_changes({}, vhosts={'default_queue_type': 'classic'}))

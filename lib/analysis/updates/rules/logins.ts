@@ -1,60 +1,99 @@
 import type { KubeObject } from '../../objects';
 import { membersOf } from '../claims';
-import { Finding, finding, kubectlIn } from '../finding';
+import { Finding, finding, kubectlIn, listed } from '../finding';
 import { isOfMembers } from '../library-objects';
-import { mapsIn } from '../references';
+import { idFor, idOf, namespaceOf } from '../object-set';
+import { mapsIn, referencesIn } from '../references';
 import type { Change, Update } from '../update';
 import { controllerConfigOf } from './irreversible';
 
-/** Returns the commands that end the login and the sessions of a user. */
-type LockOut = (members: KubeObject, user: string) => string[];
+/** Returns commands for a user of a cluster. */
+type Commands = (members: KubeObject, user: string) => string[];
+
+interface Engine {
+  /** Ends the login of a previous owner. If it is declared again, the controller gives it a password again. */
+  readonly endLogin?: Commands;
+  /** Valkey needs none: it closes the connections of an account that isn't declared. */
+  readonly endSessions?: Commands;
+}
+
+interface Login {
+  readonly user: string;
+  readonly secretName: string;
+  /** The database of an owner. */
+  readonly owned?: string;
+}
 
 const exec = (members: KubeObject, target: string, ...command: string[]): string =>
   kubectlIn(members, 'exec', target, '-c', members.metadata.labels['app.kubernetes.io/name'], '--', ...command);
 const primaryOf = ({ metadata }: KubeObject): string => `service/${metadata.name}-primary`;
 
-/** If the user is declared again, the controller gives it a password again. */
-const postgresql: LockOut = (members, user) => [
-  exec(members, primaryOf(members), 'psql', '-c', `alter role "${user}" password null`),
-  ...membersOf(members).map((pod) => exec(members, pod, 'psql', '-c',
+const postgresql: Engine = {
+  endLogin: (members, user) => [exec(members, primaryOf(members), 'psql', '-c', `alter role "${user}" password null`)],
+  endSessions: (members, user) => membersOf(members).map((pod) => exec(members, pod, 'psql', '-c',
     `select pg_terminate_backend(pid) from pg_stat_activity where usename = $$${user}$$`)),
-];
-
-const mysql: LockOut = (members, user) => {
-  const client = 'MYSQL_PWD=$(cat /dev/shm/system-passwords/superuser) mysql -S /run/mysqld/mysqld.sock -u root';
-  const kills = `select concat('kill ', id, ';') from information_schema.processlist where user = '${user}'`;
-  return [
-    exec(members, primaryOf(members), 'sh', '-c',
-      `${client} -e "alter user '${user}' identified by random password" > /dev/null`),
-    ...membersOf(members).map((pod) => exec(members, pod, 'sh', '-c', `${client} -Ne "${kills}" | ${client} -f`)),
-  ];
 };
 
-const rabbitmq: LockOut = (members, user) =>
-  [exec(members, `service/${members.metadata.name}-client`, 'rabbitmqctl', 'delete_user', user)];
+const MYSQL = 'MYSQL_PWD=$(cat /dev/shm/system-passwords/superuser) mysql -S /run/mysqld/mysqld.sock -u root';
+const mysql: Engine = {
+  endLogin: (members, user) => [exec(members, primaryOf(members), 'sh', '-c',
+    `${MYSQL} -e "alter user '${user}' identified by random password" > /dev/null`)],
+  endSessions(members, user) {
+    const kills = `select concat('kill ', id, ';') from information_schema.processlist where user = '${user}'`;
+    return membersOf(members).map((pod) => exec(members, pod, 'sh', '-c', `${MYSQL} -Ne "${kills}" | ${MYSQL} -f`));
+  },
+};
 
-/** Valkey drops an account that isn't declared. */
-const LOCK_OUTS = new Map(Object.entries({ postgresql, mysql, rabbitmq }));
+const rabbitmq: Engine = {
+  endSessions: (members, user) => [exec(members, `service/${members.metadata.name}-client`,
+    'rabbitmqctl', 'close_all_user_connections', user, 'removed')],
+};
 
-/** Users that leave the props. The controller keeps them, because the pods of the previous release may need them. */
-export function* remainingLogins({ type, after }: Change, update: Update): Iterable<Finding> {
-  const lockOut = type === 'StatefulSet' && isOfMembers(after)
-    && LOCK_OUTS.get(after.metadata.labels['app.kubernetes.io/name']);
-  const [old, next] = lockOut ? [update.before, update.after].map((objects) => controllerConfigOf(after, objects)) : [];
-  if (!lockOut || !old || !next) {
+const ENGINES = new Map<string, Engine>(Object.entries({ postgresql, mysql, rabbitmq, valkey: {} }));
+
+/** Users that leave the props. The controller locks them, except for the previous owner of a declared database. */
+export function* removedLogins({ type, after }: Change, update: Update): Iterable<Finding> {
+  const engine = type === 'StatefulSet' && isOfMembers(after)
+    && ENGINES.get(after.metadata.labels['app.kubernetes.io/name']);
+  const [old, next] = engine ? [update.before, update.after].map((objects) => controllerConfigOf(after, objects)) : [];
+  if (!engine || !old || !next) {
     return;
   }
   const deleted = mapsIn(next.removed).filter(({ kind }) => kind === 'account').map(({ name }) => name);
-  for (const user of usersOf(old).filter((name) => ![...usersOf(next), ...deleted].includes(name))) {
-    yield finding('login-remains', after, `the user ${user} leaves the props, but it can still log in`, {
-      solution: 'after the apply, when none of your apps uses it, end its login and its sessions',
-      commands: lockOut(after, user),
-    });
+  const remaining = loginsOf(next);
+  const known = [...remaining.map(({ user }) => user), ...deleted];
+  for (const { user, secretName, owned } of loginsOf(old).filter((login) => !known.includes(login.user))) {
+    const commands = engine.endSessions?.(after, user);
+    const locked = `the user ${user} leaves the props, so its login is locked`;
+    const clients = clientsOf(after, secretName, update);
+    if (engine.endLogin && owned !== undefined && remaining.some((login) => login.owned === owned)) {
+      yield finding('login-remains', after, `the previous owner ${user} leaves the props, but it can still log in`, {
+        solution: 'after the apply, when none of your apps uses it, end its login and its sessions',
+        commands: [...engine.endLogin(after, user), ...commands!],
+      });
+    } else if (clients.length > 0) {
+      yield finding('login-locked', after, `${locked} while the old pods of ${listed(clients)} still use it`,
+        { solution: 'first deploy these apps without it, and remove the user in a second apply' });
+    } else {
+      yield finding('login-locked', after, locked,
+        { severity: 'note', solution: commands && 'open sessions continue, unless you end them', commands });
+    }
   }
 }
 
+/** Returns the names of the apps that have a Secret before the update, and go on running. */
+function clientsOf(members: KubeObject, secret: string, { before, after }: Update): string[] {
+  const references = referencesIn(before).get(idFor('Secret', namespaceOf(members), secret)) ?? [];
+  const readers = references.map(({ from }) => from)
+    .filter((app) => ['DaemonSet', 'Deployment', 'StatefulSet'].includes(app.kind) && after.get(idOf(app)))
+    .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] !== members.metadata.name);
+  return [...new Set(readers.map(({ metadata }) => metadata.name))];
+}
+
 /** The library accepts no other names, so these need no escaping in SQL. */
-function usersOf({ databases }: any): string[] {
-  return mapsIn(databases).flatMap(({ owner, users }) => [owner, ...mapsIn(users).map(({ name }) => name)])
-    .filter((name) => typeof name === 'string' && /^[\w-]+$/.test(name));
+function loginsOf({ databases }: any): Login[] {
+  return mapsIn(databases).flatMap(({ name: owned, owner, secretName, users }): Login[] => [
+    { user: owner, secretName, owned },
+    ...mapsIn(users).map((user) => ({ user: user.name, secretName: user.secretName })),
+  ]).filter(({ user }) => typeof user === 'string' && /^[\w-]+$/.test(user));
 }

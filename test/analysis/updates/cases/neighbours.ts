@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { Account, BackupStore, DatabasePrivileges, MessageBroker, RabbitmqRemoval } from '../../../../lib';
-import { aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq, warningsOf } from '../../../given';
+import { aChart, aDatabase, aKeyValueStore, aWorker, mysql, objectsOf, rabbitmq, warningsOf } from '../../../given';
 import { RESTART, UpdateCase } from './objects';
 
 /** Without the programs and the generated Secrets, which have cases of their own. */
@@ -23,16 +23,26 @@ const backedUpAs = (role: string) => {
   warningsOf(() => objects = database({ backup }));
   return objects;
 };
-const REMAINS = ['error login-remains', RESTART];
+const ownedBy = (owner: string) => essential(aDatabase(aChart(), { databases: [{ name: 'a', owner }] }));
+const withClientOf = (...names: string[]) => {
+  const [chart, privileges] = [aChart(), DatabasePrivileges.READ_ONLY];
+  const orders = aDatabase(chart, { databases: [{ name: 'a', users: names.map((name) => ({ name, privileges })) }] });
+  aWorker(chart).connectTo(orders.user(names[0]));
+  return essential(chart);
+};
+const LOCKED = ['note login-locked', RESTART];
 
 /** Users that are removed, identities that change, and clusters that restart together. */
 export const NEIGHBOURS: UpdateCase[] = [
-  ['a removed user of PostgreSQL', database({}, 'b'), database({}), REMAINS],
-  ['a removed user of MySQL', database({ engine: mysql() }, 'b'), database({ engine: mysql() }), REMAINS],
-  ['a removed account of RabbitMQ', broker({}, 'b'), broker({}), REMAINS],
+  ['a removed user of PostgreSQL', database({}, 'b'), database({}), LOCKED],
+  ['a removed user that old pods have', withClientOf('b', 'c'), withClientOf('c'),
+    ['error login-locked', RESTART, RESTART]],
+  ['a previous owner', ownedBy('b'), ownedBy('c'), ['error login-remains', RESTART]],
+  ['a removed user of MySQL', database({ engine: mysql() }, 'b'), database({ engine: mysql() }), LOCKED],
+  ['a removed account of RabbitMQ', broker({}, 'b'), broker({}), LOCKED],
   ['an account in `removed`', broker({}, 'b'), broker({ removed: [RabbitmqRemoval.account('b')] }),
     ['error irreversible', RESTART]],
-  ['a removed account of Valkey', store('b'), store(), [RESTART]],
+  ['a removed account of Valkey', store('b'), store(), LOCKED],
   ['another role for backups', backedUpAs('a'), backedUpAs('b'), ['warning stale-config']],
   ['one of two databases restarts', sized('100m', '100m'), sized('100m', '200m'), [RESTART, RESTART]],
   ['both restart', sized('100m', '100m'), sized('200m', '200m'),

@@ -70,7 +70,7 @@ def pod() -> Any:
     return Process.current.owner
 
 
-def provision(query: Callable[[str], str], databases: list[dict]) -> None:
+def provision(query: Callable[[str], str], databases: list[dict], _declared: list[dict]) -> None:
     query(''.join('create database %s;' % database['name'] for database in databases))
 
 

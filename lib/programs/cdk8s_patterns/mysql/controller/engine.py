@@ -87,7 +87,8 @@ class Engine(decision.Decisions):
 
     def provision(self, want: Want) -> None:
         host = self.primary_host(want)
-        provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
+        provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'),
+                               provisionable(want), want['databases'])
         if 'withoutTls' in want:
             tls_requirement.require_tls(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), want['withoutTls'])
             self.login_cache.due = 0.0

@@ -1,7 +1,7 @@
 """Reconciles the declared databases and users. Runs no statement if they are as declared.
 
 What was declared for a user is recorded in its attributes (information_schema.user_attributes). Only privileges and limits of that record are
-ever taken away, so those that were set manually stay. No user or database is dropped.
+ever taken away, so those that were set manually stay. No user or database is dropped: a user that is no longer declared is locked.
 """
 import json
 import secrets
@@ -47,9 +47,10 @@ select json_object(
 ) from mysql.user where host = '%%'""" % (ATTRIBUTE, granted(DATABASE_COLUMNS), granted(GLOBAL_COLUMNS))
 
 
-def provision(sql: Callable[[str], str], databases: list[Database]) -> None:
-    """`sql(text)` runs statements, and returns their output."""
-    todo = statements(databases, json.loads(sql(FOUND)))
+def provision(sql: Callable[[str], str], databases: list[Database], declared: list[Database]) -> None:
+    """`sql(text)` runs statements, and returns their output. `declared` also has the parts that wait for a Secret."""
+    found = json.loads(sql(FOUND))
+    todo = [*lock_removed(declared, found), *statements(databases, found)]
     if todo:
         sql(''.join(statement + ';\n' for statement in todo))
 
@@ -70,6 +71,18 @@ def statements(databases: list[Database], found: dict) -> list[str]:
     return todo
 
 
+def lock_removed(declared: list[Database], found: dict) -> Iterator[str]:
+    """Locks each user with a record that is no longer declared, once, so that a manual ACCOUNT UNLOCK lasts."""
+    names = {one['owner'] for one in declared} | {user['name'] for one in declared for user in one.get('users', [])}
+    databases = {one['name'] for one in declared}
+    for name, record in sorted(found['records'].items()):
+        if not record or name in names or record.get('locked'):
+            continue
+        # a previous owner stays open, for apps that haven't read the new name yet; an older record lacks `owns`
+        if not (record.get('owns', record['privileges'] == 'owner') and record['database'] in databases):
+            yield 'alter user %s account lock %s' % (account(name), recording({'locked': True}))
+
+
 def login(user: Login, found: dict) -> Iterator[str]:
     """Creates a user, or changes its password. If the declared password is invalid (None), a new user gets a random one."""
     name, password = user['name'], user['password']
@@ -77,12 +90,15 @@ def login(user: Login, found: dict) -> Iterator[str]:
         yield 'create user %s %s' % (account(name), identified(password or secrets.token_urlsafe()))
     elif password is not None and not matches(password, bytes.fromhex(found['verifiers'][name] or '')):
         yield 'alter user %s %s' % (account(name), identified(password))
+    if (found['records'].get(name) or {}).get('locked'):
+        yield 'alter user %s account unlock %s' % (account(name), recording({'locked': None}))
 
 
 def access(user: Login, database: str, found: dict, owned: list[Database]) -> Iterator[str]:
     """Sets the privileges and the connection limit of a user. `owned`: the databases that it may have owned without a record."""
     name = user['name']
-    declared = {'database': database, 'privileges': user['privileges'], 'connectionLimit': user.get('connectionLimit', 0)}
+    declared = {'database': database, 'privileges': user['privileges'], 'connectionLimit': user.get('connectionLimit', 0),
+                'owns': 'owner' in user}
     recorded = found['records'].get(name)
     wanted = grants(database, user['privileges'])
     held = {(pattern, privilege) for pattern, holder, privileges in found['grants'] if holder == name for privilege in privileges.split(',')}
@@ -99,7 +115,12 @@ def access(user: Login, database: str, found: dict, owned: list[Database]) -> It
     if (limit or recorded and recorded['connectionLimit']) and limit != found['limits'].get(name):
         yield 'alter user %s with max_user_connections %d' % (account(name), limit)
     if recorded != declared:
-        yield 'alter user %s attribute %s' % (account(name), quoted(json.dumps({ATTRIBUTE: declared})))
+        yield 'alter user %s %s' % (account(name), recording(declared))
+
+
+def recording(fields: dict) -> str:
+    """Returns the clause that merges fields into the record of a user. None removes a field."""
+    return 'attribute ' + quoted(json.dumps({ATTRIBUTE: fields}))
 
 
 def grants(database: str, privileges: str) -> set[tuple[str, str]]:

@@ -1,4 +1,4 @@
-"""Creates the declared databases, users and extensions. The SQL is idempotent, and preserves everything that isn't declared."""
+"""Creates the declared databases, users and extensions. The SQL is idempotent, and drops nothing that isn't declared."""
 import contextlib
 from typing import Iterator
 
@@ -114,6 +114,9 @@ def provision(sql: Sql, databases: list[Database], want: Want) -> None:
             for user in database['users']:
                 with part('user ' + user['name']):
                     roles.provision_user(sql, database, user)
+    with part('removed users'):
+        pooler = [want['pooler']['name']] if 'pooler' in want else []
+        roles.lock_removed(sql, declared + pooler, [database['name'] for database in want['databases']])
     with part('the end of the restore'):
         sql(END_RESTORE, {})
     if errors:

@@ -19,6 +19,10 @@ PRIVILEGES = {
 LOGIN = r"""
     begin;
     select format('create role %I login', :'login') where not exists (select from pg_roles where rolname = :'login') \gexec
+    select format('alter role %I login', rolname) from pg_roles
+      where rolname = :'login' and 'cdk8s_patterns.login=locked' = any (rolconfig) \gexec
+    select format('alter role %I set cdk8s_patterns.login = declared', rolname) from pg_roles
+      where rolname = :'login' and ('cdk8s_patterns.login=declared' = any (rolconfig)) is not true \gexec
     select format('alter role %1$I %2$s; alter role %1$I set cdk8s_patterns.%3$s to %4$s', rolname,
         case value when '' then undo else clause || value end, marker, case value when '' then 'default' else 'declared' end)
       from pg_roles, (values
@@ -34,6 +38,16 @@ LOGIN = r"""
     commit;
 """
 COMMENT = 'privileges managed by cdk8s-patterns'
+# A role is locked once, so a manual ALTER ROLE ... LOGIN lasts. The previous owner of a declared database stays open,
+# for apps that haven't read the new name yet: it acts as the owner, and isn't in a managed group.
+LOCK_REMOVED = r"""
+    select format('alter role %1$I nologin; alter role %1$I set cdk8s_patterns.login = locked', rolname) from pg_roles r
+      where 'cdk8s_patterns.login=declared' = any (rolconfig) and rolname <> all (string_to_array(:'declared', ','))
+        and (exists (select from pg_auth_members
+            where member = r.oid and shobj_description(roleid, 'pg_authid') = :'comment')
+          or not exists (select from pg_database
+            where datname = any (string_to_array(:'databases', ',')) and pg_has_role(r.oid, datdba, 'member'))) \gexec
+"""
 # A previous owner that joins a group loses the access that it kept after the change of the owner.
 JOIN = r"""
     begin;
@@ -93,6 +107,11 @@ def provision_user(sql: Sql, database: Database, user: Login) -> None:
     sql(JOIN + (AS_OWNER if level == 'owner' else GRANT), {
         'LOGIN': user['name'], 'GROUP': group, 'COMMENT': COMMENT, 'LEVEL': level, 'DATABASE': database['name'], 'OWNER': database['owner'],
         'TABLES': tables, 'SEQUENCES': sequences}, database['name'])
+
+
+def lock_removed(sql: Sql, declared: list[str], databases: list[str]) -> None:
+    """Locks the roles that were declared, and no longer are. Their objects, privileges and open sessions remain."""
+    sql(LOCK_REMOVED, {'DECLARED': ','.join(declared), 'DATABASES': ','.join(databases), 'COMMENT': COMMENT})
 
 
 def group_name(database: str, level: str) -> str:

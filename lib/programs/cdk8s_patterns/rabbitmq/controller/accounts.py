@@ -1,4 +1,4 @@
-"""Creates and updates the users of the declared accounts."""
+"""Creates and updates the users of the declared accounts, and locks those of removed accounts."""
 import secrets
 from typing import Dict, List, Optional
 
@@ -7,6 +7,8 @@ from .ownership import Ownership, apply_limits
 from .password_hash import matches, password_hash
 
 HASHING = 'rabbit_password_hashing_sha256'
+# The topic of the ownership record with the names of the accounts.
+ACCOUNTS = 'accounts'
 
 
 def current_grants(management: Management, accounts: List[dict]) -> Dict[str, List[str]]:
@@ -28,6 +30,19 @@ def provision_account(management: Management, ownership: Ownership, account: dic
     ownership.settle('tags of ' + name, account['tags'])
     apply_limits(management, ownership, 'user-limits', name, account.get('limits', {}))
     apply_permissions(management, ownership, account)
+
+
+def lock_removed(management: Management, ownership: Ownership, declared: List[str]) -> None:
+    """Clears the password of each user that was declared, once. Its tags, permissions and connections remain."""
+    if ACCOUNTS not in ownership.record:
+        # an older record names the accounts only in its topics
+        topics = (topic.partition(' of ') for topic in ownership.record)
+        ownership.settle(ACCOUNTS, {name for kind, _, name in topics if kind in ('tags', 'permissions')})
+    for name in ownership.claim(ACCOUNTS, declared):
+        user = management.get('users', name)
+        if user is not None:
+            management.put(('users', name), {'password_hash': '', 'tags': ','.join(user['tags'])})
+    ownership.settle(ACCOUNTS, declared)
 
 
 def user_update(account: dict, user: Optional[dict], removed_tags: List[str]) -> Optional[dict]:

@@ -233,7 +233,8 @@ class Engine(decision.Decisions):
     def provision(self, want: Want) -> None:
         accounts = [{**account, **want['accounts'][account['owner']]} for account in provisionable(want)]
         with self.around_provisioning(want):
-            provisioning.provision(self.management, accounts, want['virtualHosts'], self.blocker)
+            declared = [account['owner'] for account in want['databases']]
+            provisioning.provision(self.management, accounts, want['virtualHosts'], declared, self.blocker)
 
     def around_provisioning(self, want: Want) -> ContextManager:
         if not want.get('usesBackups'):

@@ -7,7 +7,7 @@ import json
 import urllib.error
 from typing import Iterator, List, Optional
 
-from .accounts import current_grants, provision_account
+from .accounts import current_grants, lock_removed, provision_account
 from .broker_state import VirtualHost
 from .management import LONG_SECONDS, USER, Management
 from .ownership import Ownership, apply_limits
@@ -22,10 +22,16 @@ class ConflictError(OSError):
     """An existing queue or exchange differs in a property that can't be changed."""
 
 
-def provision(management: Management, accounts: List[dict], virtual_hosts: List[VirtualHost], blocker: Optional[str] = None) -> None:
-    """A rejected definition doesn't block the others: the errors are raised at the end. With a `blocker`, definitions are skipped."""
+def provision(management: Management, accounts: List[dict], virtual_hosts: List[VirtualHost], declared: List[str],
+              blocker: Optional[str] = None) -> None:
+    """A rejected definition doesn't block the others: the errors are raised at the end. With a `blocker`, definitions are skipped.
+
+    `declared` has the names of all accounts, also of those that wait for a Secret.
+    """
     ownership = Ownership(management, lambda: current_grants(management, accounts))
     errors = [blocker] if blocker else []
+    with collecting(errors, 'the lock of a removed account'):
+        lock_removed(management, ownership, declared)
     for virtual_host in virtual_hosts:
         with collecting(errors, 'the virtual host ' + virtual_host['name']):
             provision_virtual_host(management, ownership, virtual_host)

@@ -7,20 +7,25 @@ import {
   ScheduledJob, ScheduledJobProps, StatefulApp, StatefulAppProps, StatelessWebApp, StatelessWebAppProps,
   ValkeyEngineProps, ValkeyPurpose, ValkeyVersion, Volume, Worker, WorkerProps,
 } from '../lib';
+import { WarningId, Warnings } from '../lib/core';
 import { MemoEngine } from './engines/memo';
 import { keepRendered } from './rendered';
 
 /** The last variable of the containers of apps. */
 export const HOME = { name: 'HOME', value: '/tmp' };
 
+const HARMLESS_FOR_TEST_DATA: WarningId[] =
+  ['password-hashes-readable', 'starts-empty', 'unencrypted-backup', 'unencrypted-connection'];
 const [acknowledged, lenient] = [new WeakSet<Construct>(), new WeakSet<Construct>()];
 
-/** Returns the scope, after accepting that the data of its app has no backups. */
+/** Returns the scope, after accepting that the data of its app is neither secret nor worth a backup. */
 export function withTestData<T extends Construct>(scope: T): T {
   const app = App.of(scope);
   if (!acknowledged.has(app)) {
     acknowledged.add(app);
     PatternDefaults.of(app).acknowledge('missing-backup', 'it has test data');
+    // unlike the public method, this doesn't report an acknowledgement that matches no warning
+    HARMLESS_FOR_TEST_DATA.forEach((id) => Warnings.of(app).acknowledge(id));
   }
   return scope;
 }

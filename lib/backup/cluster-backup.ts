@@ -35,7 +35,7 @@ export interface ClusterBackup extends BackupSchedule {
    * The Secret with the key `passphrase`, for encryption before the upload. Keep a copy outside of the Kubernetes cluster: no backup can be restored
    * without it. A new passphrase needs a new `path`.
    *
-   * @default - only the encryption of the store applies
+   * @default - none, which is the warning `unencrypted-backup`
    */
   readonly passphrase?: AppSecret;
 

@@ -21,6 +21,8 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   readonly ports: number[];
   /** The container port behind the first of `ports`, if the Service is in the manifests. */
   readonly servedPort?: MemberPort;
+  /** See `Backend`. */
+  readonly isUnencrypted?: boolean;
   /** Whether the `uri` in the Secrets has the host of another Service. */
   readonly withoutUri?: boolean;
   readonly isPooler?: boolean;
@@ -103,6 +105,8 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   return {
     name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode,
     servedPort: ports[0],
+    // MySQL always requires TLS, except of users that have a reason in `withoutTls`
+    isUnencrypted: engine instanceof BuiltInEngine && engine.props.tls === undefined && product !== 'mysql',
     isCache: engine instanceof BuiltInEngine && engine.isCache,
     // the protocols of brokers have heartbeats
     failsOver: cluster.members > 1 && labels.all['app.kubernetes.io/component'] !== 'broker',
@@ -124,7 +128,10 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const served = server.refersToMembers ? undefined : server.servedPort;
   return Connection._toPods({
     scope,
-    served: served && { scope, labels, service, networkPolicy, servicePort: port, port: { name: served.name, port } },
+    served: served && {
+      scope, labels, service, networkPolicy, servicePort: port, port: { name: served.name, port },
+      isUnencrypted: server.isUnencrypted,
+    },
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
     selector: labels.selector,
     ports: ports.map((one) => ({ port: one })),

@@ -14,7 +14,7 @@ import { checkBackupSupport } from './backup-check';
 import { withDeadlineFor } from './backup-deadline';
 import type { Cluster } from './cluster';
 import { ClusterKind, DATABASE, LoginProps } from './cluster-kind';
-import { warnOfOmissions, withDataDefaults } from './data-defaults';
+import { warnOfOmissions, warnOfUnencryptedBackup, withDataDefaults } from './data-defaults';
 import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
@@ -78,6 +78,7 @@ export function resolveCluster(
   );
   warnAboutSingleMember(check, props);
   warnOfOmissions(scope, props, cluster.members);
+  warnOfUnencryptedBackup(scope, cluster.backup);
   return { ...complete, pooler };
 }
 

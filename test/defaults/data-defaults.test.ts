@@ -4,6 +4,7 @@ import {
   FolderBackup, Metrics, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
   StorageClass, ValkeyPurpose, ZoneSpread,
 } from '../../lib';
+import { Warnings } from '../../lib/core';
 import {
   aBroker, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, mysql, objectsOf, postgresql, rabbitmq, valkey,
   warningsOf,
@@ -31,6 +32,8 @@ const aFolder = (chart: Chart) => new PersistentFolder(chart, 'uploads', { size 
 function inProduction(defaults: PatternDefaultsProps, build: Build, props?: object): any[] {
   const app = new PatternApp();
   PatternDefaults.of(app).set({ stage: Stage.PRODUCTION, ...defaults });
+  Warnings.of(app).acknowledge('starts-empty');
+  Warnings.of(app).acknowledge('unencrypted-backup');
   build(new Chart(app, 'shop', { namespace: 'shop' }), props);
   return objectsOf(app);
 }

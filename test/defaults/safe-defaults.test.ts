@@ -4,7 +4,7 @@ import {
   IngressController, NetworkPlugin, PatternApp, PatternDefaults, PatternDefaultsProps, PoolMode, Port, Rollout,
   ServiceMesh, Stage, Tls,
 } from '../../lib';
-import { aStore } from '../backup/given';
+import { PASSPHRASE, aStore } from '../backup/given';
 import {
   HOME, aBroker, aChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp,
   aWorker, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
@@ -31,7 +31,7 @@ describe('a program in the App of cdk8s, without any call of PatternDefaults', (
     const chart = plain();
     const controller = IngressController.traefik();
     const expose = Expose.ingress({ host: 'a.example.com', controller, tls: Tls.fromSecret('a') });
-    aWebApp(chart, { expose }).connectTo(aDatabase(chart, { backup: { store: aStore() } }));
+    aWebApp(chart, { expose }).connectTo(aDatabase(chart, { backup: { store: aStore(), passphrase: PASSPHRASE } }));
 
     expect(hasProxy(chart)).toBe(true);
     expect(objectOf(chart, 'Middleware', 'api-https').spec.redirectScheme.scheme).toBe('https');

@@ -5,7 +5,13 @@ import type { Programs } from './release';
 
 /** The warnings that a program has to acknowledge, or to correct. */
 const NEW_WARNINGS: { [path: string]: string[] } = {
-  'test/lint/render.ts': ['backend-protocol', 'backend-tls', 'session-affinity-ignored', 'undeclared-connection'],
+  'docs/how-to/cloudnative-pg-1.ts': ['starts-empty', 'unencrypted-backup'],
+  'docs/how-to/cloudnative-pg-migration-1.ts': ['starts-empty', 'unencrypted-backup'],
+  'docs/how-to/copies-1.ts': ['unencrypted-backup'],
+  'docs/how-to/mysql-backup-1.ts': ['unencrypted-backup'],
+  'test/lint/render.ts': [
+    'backend-protocol', 'backend-tls', 'session-affinity-ignored', 'undeclared-connection', 'unencrypted-backup',
+  ],
 };
 
 /** Step 2: deletes or replaces the names that are gone. */

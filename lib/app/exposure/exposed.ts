@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Labels, quote } from '../../core';
-import type { NetworkPolicy } from '../../pod/network';
+import { NetworkPolicy, Peer, hasPublicAddresses } from '../../pod/network';
 import { AppProtocol } from '../../pod';
 import type { ResolvedService } from './service';
 
@@ -12,6 +12,8 @@ export interface Exposed {
   readonly service: ResolvedService;
   readonly serviceObject: ApiObject;
   readonly networkPolicy: NetworkPolicy;
+  /** Whether it is a database, a broker or a store that accepts passwords without TLS. */
+  readonly isUnencrypted?: boolean;
 }
 
 /** The first objects of an exposure, by their purpose. */
@@ -24,6 +26,14 @@ export interface ExposedObjects {
 /** Whether an Ingress or an HTTPRoute can forward to a port. */
 export function isHttp(appProtocol: string | undefined): boolean {
   return Object.values(AppProtocol).some((one) => one === appProtocol) && appProtocol !== AppProtocol.TCP;
+}
+
+/** Warns if a server without TLS is open to clients on the internet. `clients` is undefined if a gateway decides. */
+export function warnOfPlainText(check: Check, { name, isUnencrypted }: Exposed, clients?: Peer): void {
+  check.should(!isUnencrypted || (clients !== undefined && !hasPublicAddresses(clients)), 'unencrypted-exposure',
+    `it ${clients ? 'opens' : 'can open'} '${name}' to public addresses, and the server doesn't require TLS, so `
+    + 'passwords and data can cross the internet in plain text: set tls of its engine'
+    + (clients ? ', or allow only private addresses' : ''));
 }
 
 export function checkExposedAnnotations(check: Check, annotations: { [key: string]: string }): void {

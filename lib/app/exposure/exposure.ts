@@ -54,7 +54,7 @@ export class Exposure extends Construct {
     check.that(served !== undefined && (!needsHttp || isHttp(appProtocol)),
       () => `target ${quote(name)} isn't ${needsHttp ? 'an HTTP' : 'a'} port of a Service that this library creates: use another one of its ports`
       + (needsHttp || served ? '' : ', or with CloudNativePG, patch spec.managed.services of its Cluster'));
-    const { scope: owner, labels, service, servicePort, networkPolicy, port } = served!;
+    const { scope: owner, labels, service, servicePort, networkPolicy, port, isUnencrypted } = served!;
     check.that(Chart.of(owner).namespace === Chart.of(this).namespace,
       `target '${name}' is in the namespace ${quote(Chart.of(owner).namespace)}, and the Exposure in ${quote(Chart.of(this).namespace)}: put both in the same namespace`);
     const resolved = { ...port, servicePort, appProtocol, internal: false };
@@ -68,7 +68,7 @@ export class Exposure extends Construct {
     const serviceObject = owner.node.findAll().find((node): node is ApiObject => ApiObject.isApiObject(node) && node.kind === 'Service' && node.name === service);
     check.that(serviceObject !== undefined, `target ${quote(name)} has no Service in this app: use another one of its ports`);
     ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = expose._emit(this, {
-      name: service, labels, service: backend, serviceObject: serviceObject!, networkPolicy,
+      name: service, labels, service: backend, serviceObject: serviceObject!, networkPolicy, isUnencrypted,
     }));
   }
 }

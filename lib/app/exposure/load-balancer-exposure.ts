@@ -4,7 +4,7 @@ import { Check, strictCidr } from '../../core';
 import { Peer } from '../../pod/network';
 import { emitPodService } from '../../workload';
 import { keepsUdpSources, loadBalancerAnnotations } from './dialects/load-balancers';
-import { Exposed, checkExposedAnnotations, exposureId } from './exposed';
+import { Exposed, checkExposedAnnotations, exposureId, warnOfPlainText } from './exposed';
 import { ExternalTrafficPolicy, inheritedSpec, openPorts } from './external-service';
 
 /** Options of a Service of type `LoadBalancer`. */
@@ -102,6 +102,9 @@ export function emitLoadBalancer(scope: Construct, app: Exposed, given: LoadBala
   const check = new Check(scope);
   const { sourceRanges, ports, peer, loadBalancerClass, externalTrafficPolicy = ExternalTrafficPolicy.LOCAL, name } = given;
   const open = openPorts(check, app, ports, peer ?? Peer.cidrs(sourceRanges));
+  if (!given.internal) {
+    warnOfPlainText(check, app, Peer.cidrs(sourceRanges));
+  }
   const udp = open.filter(({ protocol }) => protocol === 'UDP').map((port) => port.name!);
   if (udp.length > 0 && keepsUdpSources(scope, given)) {
     openPorts(check, app, udp, Peer.cidrs(sourceRanges));

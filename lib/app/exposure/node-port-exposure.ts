@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { Check, addExemptions, intOrString } from '../../core';
 import { Kube, Names, emit } from '../../core/manifest';
 import { Peer } from '../../pod/network';
-import { Exposed, exposureId } from './exposed';
+import { Exposed, exposureId, warnOfPlainText } from './exposed';
 import { ExternalTrafficPolicy, inheritedSpec, openPorts } from './external-service';
 
 /** Options of a Service of type `NodePort`. */
@@ -51,6 +51,7 @@ export function emitNodePort(scope: Construct, app: Exposed, given: NodePortExpo
   const { peer, nodePort, externalTrafficPolicy = ExternalTrafficPolicy.LOCAL, name = `${app.name}-nodeport` } = given;
   check.dnsLabel('expose: name', name);
   const [{ target, protocol = 'TCP', ...port }] = openPorts(check, app, undefined, peer);
+  warnOfPlainText(check, app, peer);
   if (nodePort !== undefined) {
     Names.of(scope).claim(scope, { kind: 'node port', name: String(nodePort), creator: 'a Service opens', clusterWide: true });
   }

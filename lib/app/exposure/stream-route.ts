@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { Check, quote } from '../../core';
 import { usesTls } from '../../pod';
 import { ExposedHosts } from '../../pod/network';
-import { Exposed, isHttp } from './exposed';
+import { Exposed, isHttp, warnOfPlainText } from './exposed';
 import { Route, RouteOptions, checkRouteOptions } from './route';
 
 /** Options of a TLSRoute (Gateway API). */
@@ -33,6 +33,9 @@ export function emitStreamRoute(scope: Construct, app: Exposed, kind: StreamKind
     `expose: a ${kind} can't forward to the ${protocol} port ${quote(name)}: use Expose.${protocol.toLowerCase()}Route(), or an Exposure for another port`);
   check.that(kind !== 'TLSRoute' || !isHttp(appProtocol) || usesTls(appProtocol),
     `expose: a TLSRoute passes TLS through to the pods, got the appProtocol ${quote(appProtocol)}: use AppProtocol.HTTPS, or Expose.gateway()`);
+  if (kind === 'TCPRoute') {
+    warnOfPlainText(check, app);
+  }
   const route = new Route(scope, app, given, kind);
   route.claim([given.host, given.listener && `listener ${given.listener}`].filter(Boolean).join(', '));
   if (kind === 'TLSRoute') {

@@ -23,6 +23,7 @@ export * from './network-plugin';
 export * from './network-policy';
 export * from './peer';
 export * from './port-aliases';
+export * from './public-addresses';
 export * from './requested-entries';
 export * from './service-mesh';
 export * from './sharing';

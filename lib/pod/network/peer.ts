@@ -18,7 +18,7 @@ export const NAMESPACE_LABEL = 'kubernetes.io/metadata.name';
  *
  * @see https://www.rfc-editor.org/rfc/rfc6890
  */
-const NOT_PUBLIC = ['10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '168.63.129.16/32', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16'];
+export const NOT_PUBLIC = ['10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '168.63.129.16/32', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16'];
 
 /**
  * The private and link-local ranges, for DNS caches on the nodes. IPv4 only: some network plugins drop a whole policy that has a block of an IP

@@ -30,6 +30,8 @@ export interface Backend {
   /** The container port. */
   readonly port: OpenPort & { readonly name: string };
   readonly appProtocol?: string;
+  /** Whether it is known to accept passwords without TLS. */
+  readonly isUnencrypted?: boolean;
   readonly networkPolicy: NetworkPolicy;
 }
 

@@ -4,7 +4,7 @@ import type { Construct } from 'constructs';
 import { BackupStoreType, ClusterBackup, StoreAccess, overlap } from '../../backup';
 import { Check } from '../../core';
 import { ContainerKind, ResolvedResources, renderResources, resolveResources } from '../../pod';
-import { ReplicatedDatabase, checkTogether } from '..';
+import { ReplicatedDatabase, checkTogether, warnOfUnencryptedBackup } from '..';
 import { cronFieldsOf, intervalOf } from '../../workload';
 import { CNPG } from './cloudnative-pg';
 import { BarmanStore, PLUGIN, RegionSettings, barmanStore } from './object-store';
@@ -48,6 +48,8 @@ export function emitBackups(scope: Construct, settings: Settings): BackupObjects
     () => backup && restoreFrom && checkTogether(check, backup.access, restoreFrom.access),
   );
   warnOfReadableSecrets(check, storesOf(settings));
+  warnOfUnencryptedBackup(scope, backup,
+    'CloudNativePG has no passphrase, so limit the access to the bucket and accept this, or use ReplicatedDatabase');
   scope.node.addValidation({ validate: () => formatConflicts(scope, settings) });
   const emitStore = (id: string, store: string, { configuration, env }: BarmanStore, retentionPolicy?: string) => CNPG.emit(scope, id, 'ObjectStore', {
     name: store,

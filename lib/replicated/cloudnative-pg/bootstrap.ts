@@ -23,6 +23,11 @@ export function bootstrapFields(scope: Construct, settings: Settings, jobs: Oper
   if (settings.backup?.facts.autoRecover) {
     return ownRecoveryFields(new Check(scope), settings, application);
   }
+  // a restore doesn't start while its own path has an archive
+  new Check(scope).should(settings.backup === undefined || restoreFrom !== undefined, 'starts-empty',
+    'after the loss of its namespace, CloudNativePG starts a new cluster without the backups in '
+    + `'${settings.backup?.props.path}', and then displaces them: set backup.autoRecover if that path has a backup, `
+    + 'and accept this only until the first one');
   const initdb = { ...application, ...initdbFields(server.initdb) };
   if (importFrom === undefined) {
     return restoreFrom === undefined ? { bootstrap: { initdb } } : recoveryFields(new Check(scope), settings, application);

@@ -28,6 +28,10 @@ export function resolveRoles(check: Check, { databases }: CloudNativePgDatabaseP
     () => check.each(declared, ({ generated, username }) => check.that(!generated || !restoreFrom?.facts.standby,
       `the password of '${username}' is generated, and a standby has the passwords of its source: use Credentials.fromSecret() with a copy of the source's Secret`)),
   );
+  const users = declared.filter(isAdditionalUser).map(({ username }) => username);
+  check.should(users.length === 0, 'password-hashes-readable',
+    `CloudNativePG grants no privileges on tables, so its users (${users.join(', ')}) get ${READ}, which includes `
+    + 'the password hashes of all roles: connect as the owner, or use ReplicatedDatabase');
   const owners = declared.filter((login) => !isAdditionalUser(login));
   // preferably by name, so that the order of `databases` doesn't matter
   const first = owners.find((owner) => inObjectName(owner.name) === name) ?? owners.find((owner) => owner.name === databases![0].name)!;

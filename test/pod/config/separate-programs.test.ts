@@ -1,7 +1,7 @@
 import { ApiObject, App, Chart, YamlOutputType } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Picture, PatternApp, PatternDefaults } from '../../../lib';
-import { aStore } from '../../backup/given';
+import { PASSPHRASE, aStore } from '../../backup/given';
 import { folderWith, invoke } from '../../cli/invoke';
 import { aBroker, aChart, aDatabase, aWebApp, mysql, objectsOf, rabbitmq } from '../../given';
 import { OUTPUT_TYPES, documentsIn, inFolder, synthesised } from '../../output';
@@ -25,7 +25,7 @@ const shop: Fill = (app) => {
   const chart = new Chart(app, 'shop', { namespace: 'shop', labels: { team: 'shop' } });
   PatternDefaults.of(chart).set({ labels: { 'example.com/cost-centre': '4711' } });
   new ApiObject(chart, 'Namespace', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
-  aWebApp(chart).connectTo(aDatabase(chart, { backup: { store: aStore() } }));
+  aWebApp(chart).connectTo(aDatabase(chart, { backup: { store: aStore(), passphrase: PASSPHRASE } }));
 };
 
 /** Three charts, of which the first two have programs. */
@@ -118,7 +118,7 @@ describe('separatePrograms', () => {
       const part = new Construct(chart, 'part');
       PatternDefaults.of(part).set({ separatePrograms });
       aDatabase(part);
-      aDatabase(chart, { backup: { store: aStore() } }, 'audit');
+      aDatabase(chart, { backup: { store: aStore(), passphrase: PASSPHRASE } }, 'audit');
       return sorted(objectsOf(chart));
     });
     expect(mixed).toEqual(together);

@@ -27,7 +27,7 @@ export interface MysqlConnectionProps extends ServiceConnectionProps {
   /**
    * How clients use TLS: the entry `ssl-mode`.
    *
-   * @default - none: it is up to the client
+   * @default - none: it is up to the client, which is a warning for a public host
    */
   readonly sslMode?: MysqlSslMode;
 
@@ -42,15 +42,18 @@ export interface MysqlConnectionProps extends ServiceConnectionProps {
 const WHAT = 'Connection.mysql()';
 const PORT = 3306;
 const VERIFYING: unknown[] = [MysqlSslMode.VERIFY_CA, MysqlSslMode.VERIFY_IDENTITY];
+const ENCRYPTING = [MysqlSslMode.REQUIRED, ...VERIFYING];
 
 export const MYSQL: ServiceKind<MysqlConnectionProps> = {
   what: WHAT,
   type: 'mysql',
   struct: 'MysqlConnectionProps',
-  describe: (check, { database, sslMode, ca }) => {
+  describe: (check, { database, sslMode, ca, entries }) => {
     checkDatabase(check, WHAT, database);
     check.oneOf(`${WHAT}: sslMode`, sslMode, Object.values(MysqlSslMode));
     check.that(!VERIFYING.includes(sslMode) || ca !== undefined, `${WHAT}: sslMode is ${sslMode}, which requires a CA certificate: set ca`);
-    return { port: PORT, ca, entries: () => ({ database, 'ssl-mode': sslMode }) };
+    const missingTls = ENCRYPTING.includes(sslMode ?? entries?.['ssl-mode'])
+      ? undefined : 'sslMode: MysqlSslMode.VERIFY_IDENTITY with ca';
+    return { port: PORT, ca, missingTls, entries: () => ({ database, 'ssl-mode': sslMode }) };
   },
 };

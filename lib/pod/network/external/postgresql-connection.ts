@@ -27,7 +27,7 @@ export interface PostgresqlConnectionProps extends ServiceConnectionProps {
   /**
    * How clients use TLS: the entry `sslmode`.
    *
-   * @default - none: it is up to the client
+   * @default - none: it is up to the client, which is a warning for a public host
    */
   readonly sslMode?: PostgresSslMode;
 
@@ -42,6 +42,7 @@ export interface PostgresqlConnectionProps extends ServiceConnectionProps {
 const WHAT = 'Connection.postgresql()';
 const PORT = 5432;
 const VERIFYING: unknown[] = [PostgresSslMode.VERIFY_CA, PostgresSslMode.VERIFY_FULL];
+const ENCRYPTING = [PostgresSslMode.REQUIRE, ...VERIFYING];
 /** With the value `system`, libpq uses the trust store of the operating system. */
 const SYSTEM_ROOTS = 'sslrootcert';
 
@@ -54,6 +55,8 @@ export const POSTGRESQL: ServiceKind<PostgresqlConnectionProps> = {
     check.oneOf(`${WHAT}: sslMode`, sslMode, Object.values(PostgresSslMode));
     check.that(!VERIFYING.includes(sslMode) || ca !== undefined || (entries as any)?.[SYSTEM_ROOTS] !== undefined,
       `${WHAT}: sslMode is ${sslMode}, which requires a CA certificate: set ca, or entries: { ${SYSTEM_ROOTS}: 'system' } for the client's trust store`);
-    return { port: PORT, ca, entries: () => ({ database, sslmode: sslMode }) };
+    const missingTls = ENCRYPTING.includes(sslMode ?? entries?.sslmode)
+      ? undefined : 'sslMode: PostgresSslMode.VERIFY_FULL with ca';
+    return { port: PORT, ca, missingTls, entries: () => ({ database, sslmode: sslMode }) };
   },
 };

@@ -11,7 +11,7 @@ export interface RedisConnectionProps extends ServiceConnectionProps {
   readonly database?: number;
 
   /**
-   * Whether to use TLS: the entry `tls`.
+   * Whether to use TLS: the entry `tls`. A public host without it is a warning.
    *
    * @default false
    */
@@ -42,6 +42,7 @@ export const REDIS: ServiceKind<RedisConnectionProps> = {
     const number = database === undefined ? undefined : String(database);
     return {
       port: PORT, ca,
+      missingTls: tls ? undefined : 'tls: true',
       entries: ({ host, port }) => ({
         database: number,
         tls: String(tls),

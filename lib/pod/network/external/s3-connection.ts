@@ -47,6 +47,7 @@ export const S3: ServiceKind<S3ConnectionProps> = {
     check.boolean(`${WHAT}: pathStyle`, pathStyle);
     return {
       port: tls ? HTTPS_PORT : HTTP_PORT,
+      missingTls: tls ? undefined : 'tls: true',
       aliases: pathStyle ? [] : virtualHosts(bucket, host),
       entries: ({ host, port }) => ({ 'bucket': bucket, 'region': region, 'path-style': String(pathStyle), 'uri': httpUrl(tls, host, port) }),
     };

@@ -2,8 +2,9 @@ import { isIP } from 'net';
 import type { FileSource } from '../../config';
 import { Check, StructName, copyOf, pickBy } from '../../../core';
 import { serviceEntries } from '../binding';
-import type { Peer } from '../peer';
-import type { Target } from '../target';
+import { Peer } from '../peer';
+import { PRIVATE_NAME, hasPublicAddresses } from '../public-addresses';
+import type { ResolvedTarget, Target } from '../target';
 import { BindingOptions, externalBinding } from './binding-options';
 import { resolveLocation } from './external-target';
 
@@ -59,6 +60,8 @@ interface ServiceDetails {
   readonly ca?: FileSource;
   /** Other host names that clients connect to. */
   readonly aliases?: string[];
+  /** The props that would require TLS, if credentials or data can travel without it. */
+  readonly missingTls?: string;
 }
 
 interface Address {
@@ -70,7 +73,7 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
   const given = copyOf(props);
   return {
     name: given?.name ?? type,
-    reach: (check, client) => {
+    reach: (check, client, networkOnly) => {
       const checked = check.props(what, given, struct);
       const { host, pods, podPort } = checked;
       const context = { check, client, what };
@@ -82,6 +85,9 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
       if (podPort !== undefined) {
         check.port(`${what}: podPort`, podPort);
       }
+      check.should(networkOnly || kind.missingTls === undefined || !isOnInternet(destination), 'unencrypted-connection',
+        `${what} doesn't require TLS of the public host '${host}', so credentials and data can cross the internet in `
+        + `plain text: set ${kind.missingTls}, or cidrs if the host has private addresses`);
       const entries = { ...serviceEntries(type, host, port), ...withoutUndefined(kind.entries({ host, port })) };
       return {
         ports: [{ port: podPort ?? port }], facts: externalBinding(context, entries, checked, kind.ca), targetSide,
@@ -89,6 +95,10 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
       };
     },
   };
+}
+
+function isOnInternet(destination: ResolvedTarget['destination']): boolean {
+  return destination instanceof Peer ? hasPublicAddresses(destination) : !PRIVATE_NAME.test(destination.hostName);
 }
 
 function withoutUndefined(entries: { [entry: string]: string | undefined }): { [entry: string]: string } {

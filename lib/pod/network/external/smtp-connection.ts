@@ -32,6 +32,7 @@ export const SMTP: ServiceKind<SmtpConnectionProps> = {
     check.oneOf(`${WHAT}: security`, security, Object.values(SmtpSecurity));
     return {
       port: PORTS[security],
+      missingTls: secret && security === SmtpSecurity.NONE ? 'security: SmtpSecurity.STARTTLS' : undefined,
       entries: ({ host, port }) => ({
         security, uri: secret === undefined ? `${security === SmtpSecurity.TLS ? 'smtps' : 'smtp'}://${urlHost(host)}:${port}` : undefined,
       }),

@@ -19,7 +19,7 @@ function feedReader(chart: Chart, database: IConnectable): StatelessWebApp {
   const web = new StatelessWebApp(chart, 'web', { image: IMAGE, port: 8080 });
   const migrate = new Migration(chart, 'migrate', { image: IMAGE, command: ['miniflux', '-migrate'], before: [web] });
   for (const client of [web, migrate]) {
-    client.connectTo(database, { env: { DATABASE_URL: 'uri', PGSSLMODE: 'sslmode' } });
+    client.connectTo(database, { env: { DATABASE_URL: 'uri' } });
   }
   return web;
 }

@@ -66,7 +66,7 @@ function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
   // Keep this name after the first deploy: another one is a new, empty database.
   const databases = [{ name: 'app' }];
   const database = new ReplicatedDatabase(chart, 'database', { ...data, engine, databases });
-  clients.forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri', PGSSLMODE: 'sslmode' } }));
+  clients.forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri' } }));
 
   // Valkey as a job queue, which evicts nothing.
   const valkey = new KeyValueStore(chart, 'valkey', {

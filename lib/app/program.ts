@@ -10,7 +10,7 @@ import {
   mountConfigurations, renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity,
   withMemoryOf, zonesOf,
 } from '../pod';
-import { NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
+import { HAS_FIXED_TEMPLATE, NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
 import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, TMP_SIZE, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
 import { GROW_TMP } from './exposure';
@@ -82,6 +82,7 @@ export class Program {
     const check = this.check = new Check(scope);
     const name = this.name = props.name ?? id;
     WORKLOAD_NAME.set(scope, name);
+    HAS_FIXED_TEMPLATE.set(scope, role.keepsTemplate === true);
     const labels = this.labels = this.attempt(() => this.resolveLabels()).ifValid ?? new Labels(scope, PLACEHOLDER.labels);
     const plain = this.plain = this.attempt(() => new PlainText(check, props.noSecrets ?? {})).ifValid
       ?? PlainText.withoutReasons(check, props.noSecrets);

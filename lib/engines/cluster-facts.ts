@@ -158,7 +158,7 @@ export class ClusterFacts {
     return AppSecret._generatedBy(this.scope, this.settings.systemSecret, this._passwords);
   }
 
-  /** Checks `tls`, and returns it with its Secret. For `ServerTls.certManager()`, the cluster gets a Certificate, and clients get its CA. */
+  /** Checks `tls`, and returns it with its Secret. For `generated()` and `certManager()`, the cluster gets a certificate, and clients its CA. */
   public resolveTls(tls: ServerTls): ServerTls {
     this.check.instance('resolveTls: tls', tls, ServerTls, 'ServerTls.certManager()');
     const resolved = tls._forCluster(this.scope, this.name);

@@ -6,6 +6,7 @@ export * from './endpoint-spec';
 export * from './engine';
 export * from './engine-programs';
 export * from './engine-spec';
+export * from './generated-certificate';
 export * from './interpreter';
 export * from './postgres-features';
 export * from './releases';

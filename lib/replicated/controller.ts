@@ -13,6 +13,7 @@ import {
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { scratchLimit } from './backup-job';
 import { BackupMonitor } from './backup-monitor';
+import type { CertificateDuty } from './certificate';
 import { Cluster, deletesRemovedClaims, permissionsOf, toolPodOptions } from './cluster';
 import { ControllerMetrics } from './controller-metrics';
 import { addExporter, exporterPrograms } from './exporter';
@@ -48,7 +49,10 @@ export class Controller extends Construct {
   private readonly metrics?: ControllerMetrics;
   private readonly expansion?: ClaimExpansion;
 
-  public constructor(scope: Construct, id: string, private readonly cluster: Cluster, members: Members, private readonly secrets: ProtectedSecret[]) {
+  public constructor(
+    scope: Construct, id: string, private readonly cluster: Cluster, members: Members, private readonly secrets: ProtectedSecret[],
+    private readonly certificate?: CertificateDuty,
+  ) {
     super(scope, id);
     const { engine: { product }, metadata: { partOf, labels: extra } } = cluster;
     this.check = new Check(scope);
@@ -59,7 +63,7 @@ export class Controller extends Construct {
     const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
     this.metrics = cluster.metrics && new ControllerMetrics(this, cluster);
     this.expansion = members.workload.expansion;
-    this.permissions = [...this.allPermissions(), ...ofBackups, ...this.expansion?.permissionsWithWatch ?? []];
+    this.permissions = [...this.allPermissions(), ...certificate?.permissions ?? [], ...ofBackups, ...this.expansion?.permissionsWithWatch ?? []];
     const tool = new ToolPod(this, { name: this.name, labels: this.labels, product, process: 'controller', tools: cluster.tools, files: this.files() });
     const workload = this.createWorkload(tool, this.awaitedApply(members, tool.sources[0]));
     this.mountSecrets(workload, members);
@@ -109,6 +113,7 @@ export class Controller extends Construct {
       ...backups?.programs,
       ...this.expansion && optionalModules('expansion', 'volume_expansion'),
       ...recallsMembers(this.cluster) && optionalModules('engine/controller', 'recall'),
+      ...this.certificate && optionalModules('engine/controller', 'certificates'),
       ...this.metrics?.programs,
       ...programs,
       [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n`,
@@ -127,6 +132,7 @@ export class Controller extends Construct {
       // a lost Secret of a client can get a new password, but the system passwords must match those that the members have
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
       ...recallsMembers(this.cluster) && { recallsMembers: true },
+      ...this.certificate && { certificate: this.certificate.config },
       ...this.backups && { backupStatus: this.backups.config },
       ...this.metrics && { controllerMetrics: this.metrics.config },
       ...this.expansion && { volumeExpansion: { ...this.expansion.config(this, true), scratch: scratchLimit(this.cluster) } },

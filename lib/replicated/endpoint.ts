@@ -3,7 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { POD_NAME_LABEL } from '../analysis/objects';
 import { Labels, exemptionAnnotations } from '../core';
-import { BuiltInEngine, EndpointSpec, EngineSpec, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
+import { BuiltInEngine, EndpointSpec, EngineSpec, GENERATED_CERTIFICATE, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
 import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { emitPodService, memberNames, serviceHost } from '../workload';
 import { databaseOf, fillPlaceholders, uriFor, uriKeyOf } from './client-uri';
@@ -125,6 +125,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const { withoutAffinity, isCache } = server;
   const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity, isCache };
   const uri = login && !withoutUri ? server.verifyingClientUri ?? server.clientUri : undefined;
+  const authority = GENERATED_CERTIFICATE.get(scope)?.authority;
   const served = server.refersToMembers ? undefined : server.servedPort;
   return Connection._toPods({
     scope,
@@ -158,7 +159,9 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       },
       secret: login && { name: login.secretName, generated: login.generated, withoutUri, uriKey },
       caSecret: clientCa?.name,
-      mountedCa: REQUESTED_CERTIFICATE.get(scope)?.name,
+      // a fixed template can't get PostgreSQL's CA, which arrives without a change of props
+      mountedCa: REQUESTED_CERTIFICATE.get(scope)?.name ?? (sslmode === undefined ? authority?.secret : undefined),
+      authority,
     },
   });
 }

@@ -1,4 +1,5 @@
 import { POD_NAME_LABEL, containersOf, podTemplateOf, selects, withoutOnDemand } from '../analysis/objects';
+import { generatedSecretNames } from '../analysis/updates';
 
 /** Things outside of the checked objects that these may refer to. */
 export interface Given {
@@ -56,6 +57,7 @@ class References {
     const generated = this.ofKind('ConfigMap').flatMap(({ data }) => JSON.parse(data?.['secrets.json'] ?? '[]'));
     this.secrets = new Map([
       ...(given.secrets ?? []).map((name): [string, undefined] => [name, undefined]),
+      ...this.ofKind('ConfigMap').flatMap(generatedSecretNames).map((name): [string, undefined] => [name, undefined]),
       ...this.ofKind('Certificate').map(({ spec }): [string, undefined] => [spec.secretName, undefined]),
       ...generated.map(({ name, passwords, strings }): [string, string[]] => [name, [...passwords, ...Object.keys(strings)]]),
     ]);

@@ -6,7 +6,7 @@ import { EndpointSpec, REQUESTED_CERTIFICATE } from '../engines';
 import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { ExpansionController, StatefulWorkload, connectionTo, quorum } from '../workload';
 import { emitBackups, emitSnapshotBackup } from './backup-job';
-import { certifiedServices, emitServerCertificate } from './certificate';
+import { certificateDuty, certifiedServices, emitServerCertificate, scrapeTls } from './certificate';
 import { claimAlerts } from './claim-alerts';
 import { Cluster, toolPodOptions } from './cluster';
 import { kindOf } from './cluster-kind';
@@ -69,9 +69,11 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     this.services = new Map(spec.endpoints.map((endpoint) => [endpoint.suffix, emitEndpoint(this, cluster, endpoint)]));
     emitMemberServices(this, cluster);
     const ofClaims = cluster.storage.isEphemeral ? [] : claimAlerts(this, `${cluster.storage.claim.name}-${name}`);
-    cluster.metrics?._emitForMembers(this, { name, labels, ports: spec.ports, networkPolicy, isHibernated }, spec.metrics!, ofClaims);
+    const scraped = { name, labels, ports: spec.ports, networkPolicy, isHibernated };
+    cluster.metrics?._emitForMembers(this, scraped, { ...spec.metrics!, tls: scrapeTls(this, cluster) }, ofClaims);
     const secrets = generateSecrets(this, cluster);
-    const controller = spec.controller && new Controller(this, 'Controller', cluster, members, secrets);
+    const certificate = certificateDuty(this, cluster);
+    const controller = spec.controller && new Controller(this, 'Controller', cluster, members, secrets, certificate);
     if (workload.expansion && !controller) {
       const options = { pod: toolPodOptions(cluster), metadata: cluster.metadata, isStopped: isHibernated };
       new ExpansionController(this, 'Expansion', { expansion: workload.expansion, statefulSet, replicas: true, ...options });

@@ -29,6 +29,8 @@ interface BindingCompletionProps {
   readonly networkPolicy: NetworkPolicy;
   /** Whether the pod is of a Job that would run again with another image. */
   readonly keepsTemplate?: boolean;
+  /** Whether the pod takes the CA of a server in another namespace. The Secret then has its variables. */
+  readonly verifies: boolean;
 }
 
 const TOOL: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(64) };
@@ -92,7 +94,7 @@ export class BindingCompletion extends Construct {
 
   /** Its name is fixed, so that an update of the library restarts no app and runs no Job again. */
   private emitTools(name: string, folder: string): void {
-    const { binding, binding: { facts }, variables, labels, identity } = this.props;
+    const { binding, binding: { facts }, variables, labels, identity, verifies } = this.props;
     const settings = {
       source: SOURCE_PATH,
       folder,
@@ -101,6 +103,7 @@ export class BindingCompletion extends Construct {
       secret: bindingName(binding),
       configMap: name,
       sharedBy: facts.sharedBy && { ...facts.sharedBy, ...identity },
+      verifies: verifies || undefined,
     };
     markReloadable(emitFiles(this, 'Tools', name, labels, withImports({
       ...entryPoints('jobs', 'complete_binding'),
@@ -109,9 +112,9 @@ export class BindingCompletion extends Construct {
   }
 
   private allowSecret(configMap: string): void {
-    const { binding, variables, labels, identity } = this.props;
+    const { binding, variables, labels, identity, verifies } = this.props;
     const name = bindingName(binding);
-    if (variables.length > 0) {
+    if (variables.length > 0 || verifies) {
       Names.of(this).claim(this, { kind: 'core/Secret', name, creator: 'an init container creates' });
       emitRights(this, name, labels, [
         // the owner of the Secret, so that it is deleted with the connection

@@ -33,6 +33,7 @@ export class ForeignPod implements BoundPod, GatedPod {
   private readonly volumes: k8s.Volume[] = [];
   private readonly mounts: Mount[] = [];
   private readonly gates: (() => k8s.EnvVar)[] = [];
+  private readonly changes: ((spec: k8s.PodSpec) => k8s.PodSpec)[] = [];
   private pullSecrets: string[] = [];
 
   /** `read` renders the original manifest. `containers` names the containers that get the bindings, by default all. */
@@ -87,6 +88,10 @@ export class ForeignPod implements BoundPod, GatedPod {
     this.addHelper(proxy.container);
   }
 
+  public adjust(change: (spec: k8s.PodSpec) => k8s.PodSpec): void {
+    this.changes.push(change);
+  }
+
   public addGate(name: string, produce: () => k8s.EnvVar): void {
     this.checkEnv([{ name }]);
     this.gates.push(produce);
@@ -114,6 +119,7 @@ export class ForeignPod implements BoundPod, GatedPod {
       container.volumeMounts = [...container.volumeMounts ?? [], ...this.mounts.map((mount) => this.mountIn(container, mount))];
     }
     this.helpers.forEach((helper) => this.prepend(spec, helper));
+    this.changes.forEach((change) => Object.assign(spec, change(spec)));
     for (const proxy of this.proxies) {
       const { hostAliases, initContainers } = proxy.redirect(this.check, spec);
       Object.assign(spec, { hostAliases, initContainers: tidy(initContainers, false) });

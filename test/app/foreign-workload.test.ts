@@ -3,7 +3,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { ApiObject, Chart, Include, JsonPatch } from 'cdk8s';
 import { Connection, ForeignWorkload, IngressController, PatternDefaults } from '../../lib';
-import { aChart as aPlainChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { VERIFYING, aChart as aPlainChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
@@ -44,9 +44,12 @@ describe('ForeignWorkload with a database connection', () => {
 
   test('adds the binding and its variables before the existing ones', () => {
     for (const container of containersOf(chart)) {
-      expect(container.volumeMounts).toEqual([{ name: 'binding-orders', mountPath: '/bindings/orders', readOnly: true }]);
+      expect(container.volumeMounts).toEqual([
+        { name: 'binding-orders', mountPath: '/bindings/orders', readOnly: true },
+        { name: 'ca-orders-generated-ca', mountPath: '/etc/server-ca/orders-generated-ca', readOnly: true },
+      ]);
     }
-    expect(containersOf(chart)[0].env.map(({ name }: any) => name)).toEqual(['SERVICE_BINDING_ROOT', 'PGHOST', 'PGPASSWORD', 'MODE']);
+    expect(containersOf(chart)[0].env.map(({ name }: any) => name)).toEqual([...VERIFYING, 'SERVICE_BINDING_ROOT', 'PGHOST', 'PGPASSWORD', 'MODE']);
     expect(objectOf(chart, 'ConfigMap', 'reports-binding-orders').data.host).toBe('orders-primary.shop.svc');
   });
 
@@ -66,7 +69,7 @@ describe('ForeignWorkload with a database connection', () => {
   });
 
   test('can be limited to named containers', () => {
-    expect(containersOf(connected({}, { containers: ['reports'] })).map(({ volumeMounts }) => volumeMounts?.length)).toEqual([1, undefined]);
+    expect(containersOf(connected({}, { containers: ['reports'] })).map(({ volumeMounts }) => volumeMounts?.length)).toEqual([2, undefined]);
   });
 
   test.each(KUBERNETES_MINORS)('is valid for the schema of Kubernetes %s', (minor) => {
@@ -79,8 +82,8 @@ describe('ForeignWorkload with a database connection', () => {
     const object = aDeployment(patched);
     ForeignWorkload.of(object).connectTo(aDatabase(patched));
     object.addJsonPatch(JsonPatch.add('/spec/template/spec/volumes', [{ name: 'cache', emptyDir: {} }]), JsonPatch.add('/spec/template/spec/containers/0/env/-', { name: 'A', value: 'a' }));
-    expect(objectOf(patched, 'Deployment', 'reports').spec.template.spec.volumes.map(({ name }: any) => name)).toEqual(['cache', 'binding-orders']);
-    expect(containersOf(patched)[0].env.map(({ name }: any) => name)).toEqual(['SERVICE_BINDING_ROOT', 'MODE', 'A']);
+    expect(objectOf(patched, 'Deployment', 'reports').spec.template.spec.volumes.map(({ name }: any) => name)).toEqual(['cache', 'binding-orders', 'ca-orders-generated-ca']);
+    expect(containersOf(patched)[0].env.map(({ name }: any) => name)).toEqual([...VERIFYING, 'SERVICE_BINDING_ROOT', 'MODE', 'A']);
   });
 });
 
@@ -128,7 +131,7 @@ describe('ForeignWorkload.of', () => {
       const [object] = new Include(chart, 'reports', { url }).apiObjects;
       ForeignWorkload.of(object).connectTo(aDatabase(chart));
       expect(ForeignWorkload.of(object)).toBe(ForeignWorkload.of(object));
-      expect(containersOf(chart)[0].volumeMounts).toHaveLength(1);
+      expect(containersOf(chart)[0].volumeMounts).toHaveLength(2);
       expect(brokenReferences(objectsOf(chart))).toEqual(['Deployment reports: no ServiceAccount undefined']);
     } finally {
       rmSync(folder, { recursive: true });

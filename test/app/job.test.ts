@@ -1,7 +1,7 @@
 import { ApiObject, Chart, Duration, JsonPatch, Size } from 'cdk8s';
 import { FileSource, OneOffJob, ConcurrencyPolicy, PersistentFolder, RunOnceProps, ScheduledJobProps, Volume } from '../../lib';
 import { objectOf, objectsOf } from '../declared';
-import { aChart, aLenientChart, aDatabase, aOneOffJob, aScheduledJob } from '../given';
+import { VERIFYING, aChart, aLenientChart, aDatabase, aOneOffJob, aScheduledJob } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 
 describe('ScheduledJob with only the required props', () => {
@@ -30,7 +30,7 @@ describe('ScheduledJob with a database connection', () => {
     const chart = aChart();
     aScheduledJob(chart).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } });
     const { env } = objectOf(chart, 'CronJob', 'report').spec.jobTemplate.spec.template.spec.containers[0];
-    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
+    expect(env.map(({ name }: any) => name)).toEqual([...VERIFYING, 'PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
     expect(brokenReferences(objectsOf(chart))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { ApiObject, App, Chart, Duration, Size } from 'cdk8s';
 import { Expose, Health, ImagePullPolicy, IngressController, Peer, Probe, StatelessWebAppProps, Tls } from '../../lib';
 import { objectOf, objectsOf } from '../declared';
-import { HOME, aChart, aDatabase, aWebApp } from '../given';
+import { VERIFYING, HOME, aChart, aDatabase, aWebApp } from '../given';
 
 /** The Deployment of an app with these props. */
 function deploymentOf(props: Partial<StatelessWebAppProps> = {}): any {
@@ -197,19 +197,21 @@ describe('connection from a StatelessWebApp to a database', () => {
 
   test('mounts a service binding', () => {
     expect(objectOf(app, 'ConfigMap', 'api-binding-orders').data).toEqual({
-      type: 'postgresql', provider: 'cdk8s-patterns', host: 'orders-primary.shop.svc', port: '5432', database: 'orders',
-      jdbc: 'jdbc:postgresql://orders-primary.shop.svc:5432/orders', sslmode: 'disable',
+      'type': 'postgresql', 'provider': 'cdk8s-patterns', 'host': 'orders-primary.shop.svc', 'port': '5432', 'database': 'orders',
+      'jdbc': 'jdbc:postgresql://orders-primary.shop.svc:5432/orders', 'ca-file': '/etc/server-ca/orders-generated-ca/ca.crt',
     });
     const items = ['username', 'password', 'uri'].map((key) => ({ key, path: key }));
+    const ofCa = { secret: { name: 'orders-generated-ca', items: ['ca.crt', 'sslmode'].map((key) => ({ key, path: key })) } };
     expect(pod.volumes).toContainEqual({
       name: 'binding-orders',
-      projected: { defaultMode: 0o440, sources: [{ configMap: { name: 'api-binding-orders' } }, { secret: { name: 'orders-db-orders', items } }] },
+      projected: { defaultMode: 0o440, sources: [{ configMap: { name: 'api-binding-orders' } }, { secret: { name: 'orders-db-orders', items } }, ofCa] },
     });
     expect(pod.containers[0].volumeMounts).toContainEqual({ name: 'binding-orders', mountPath: '/bindings/orders', readOnly: true });
   });
 
   test('sets the requested variables, with secrets by reference', () => {
     expect(pod.containers[0].env).toEqual([
+      ...VERIFYING.map((name) => expect.objectContaining({ name })),
       { name: 'PGHOST', value: 'orders-primary.shop.svc' },
       { name: 'PGUSER', valueFrom: { secretKeyRef: { name: 'orders-db-orders', key: 'username' } } },
       { name: 'SERVICE_BINDING_ROOT', value: '/bindings' },

@@ -53,7 +53,7 @@ describe('Worker options', () => {
     aWebApp(chart, { config });
     aWorker(chart, { config }).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } });
     const [container] = objectOf(chart, 'Deployment', 'mailer').spec.template.spec.containers;
-    expect(container.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/etc/app.ini', '/tmp']);
+    expect(container.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/etc/app.ini', '/etc/server-ca/orders-generated-ca', '/tmp']);
     expect(brokenReferences(objectsOf(chart))).toEqual([]);
   });
 

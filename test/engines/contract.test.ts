@@ -254,8 +254,8 @@ describe('the engines of the library', () => {
     'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'writeYaml',
     'FIRST_COMMAND', 'fewerThan', 'missingMemberAlert', 'outageAlert', 'recently', 'runbook', 'SLOW_DATABASE', 'lockQueueAlert',
   ];
-  /** Custom engines can't have the pooler or imports. */
-  const ONLY_BUILT_IN = ['PostgresFeatures'];
+  /** Custom engines can't have the pooler, imports, or a generated certificate beside a declared one. */
+  const ONLY_BUILT_IN = ['PostgresFeatures', 'GeneratedCertificate', 'AUTHORITY_FOLDER', 'GENERATED_FOLDER'];
   const exported = readFileSync(join(LIB, 'index.ts'), 'utf8').match(/\b[A-Za-z]\w*\b/g)!;
   const sources = (folder: string): string[] => readdirSync(join(LIB, folder)).filter((file) => file.endsWith('.ts')).map((file) => join(LIB, folder, file));
 

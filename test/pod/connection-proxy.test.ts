@@ -38,9 +38,9 @@ describe('the proxy of a connection', () => {
       .forEach((to) => api.connectTo(to, PROXY));
 
     const { initContainers, hostAliases } = podOf(chart);
-    expect(namesOf(initContainers)).toEqual(['proxy-orders-primary', 'proxy-stock-primary', 'agent']);
+    expect(namesOf(initContainers)).toEqual(['server-cas', 'proxy-orders-primary', 'proxy-stock-primary', 'agent']);
     expect(new Set(hostAliases.map(({ ip }: any) => ip)).size).toBe(2);
-    expect(namesOf(initContainers[0].volumeMounts)).toEqual(['tmp']);
+    expect(namesOf(initContainers[1].volumeMounts)).toEqual(['tmp']);
   });
 
   test('is left out of the utilization that an autoscaler measures', () => {
@@ -96,7 +96,7 @@ describe('the proxy of a connection', () => {
     const api = aWebApp(chart, { resources });
     [aDatabase(chart), aDatabase(chart, {}, 'stock')].forEach((database) => api.connectTo(database, PROXY));
 
-    expect(cpuOf(podOf(chart))).toEqual([cpu, cpu]);
+    expect(cpuOf(podOf(chart))).toEqual([['100m', '100m'], cpu, cpu]);
   });
 
   test('keeps the QoS class of a foreign pod', () => {

@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import { AppSecret, FileSource, HelperContainer, Port, Probe, StatelessWebAppProps, Variable, Volume } from '../../lib';
 import { objectOf, objectsOf } from '../declared';
-import { HOME, aChart, aDatabase, aWebApp } from '../given';
+import { VERIFYING, HOME, aChart, aDatabase, aWebApp } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 
 const IMAGE = 'ghcr.io/acme/helper:2.0.0';
@@ -42,8 +42,8 @@ describe('init containers', () => {
 
   test('have the variables and volumes of the app with sharesAll', () => {
     const [check] = podOf({ init: [{ name: 'check', image: IMAGE, sharesAll: true, env: { PGCONNECT_TIMEOUT: '5' } }] }).initContainers;
-    expect(check.env.map(({ name }: any) => name)).toEqual(['PGCONNECT_TIMEOUT', 'PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
-    expect(check.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/tmp']);
+    expect(check.env.map(({ name }: any) => name)).toEqual([...VERIFYING, 'PGCONNECT_TIMEOUT', 'PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
+    expect(check.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/etc/server-ca/orders-generated-ca', '/tmp']);
   });
 
   test('have the security context of the app, and small resource limits unless they run its image', () => {

@@ -5,9 +5,10 @@ import tempfile
 import unittest
 import urllib.error
 from pathlib import Path
+from unittest import mock
 from urllib.parse import unquote_to_bytes, urlsplit
 
-from cdk8s_patterns.jobs import complete_binding
+from cdk8s_patterns.jobs import complete_binding, server_trust
 
 URI = 'postgresql://{username}:{password}@db:5432/orders'
 OWNER = {'name': 'orders', 'namespace': 'shop', 'instance': 'reports', 'serviceAccount': 'reports'}
@@ -41,10 +42,10 @@ class CompleteBinding(unittest.TestCase):
         offer = {'entries': {'host': 'db'}, 'templates': {'uri': URI}, 'secrets': secrets, 'needsCa': False, **fields}
         self.objects[OFFER] = {'data': {'offer.json': json.dumps(offer)}}
 
-    def complete(self, **settings):
+    def complete(self, bundle=None, **settings):
         complete_binding.complete({
             'source': str(self.source), 'folder': str(self.folder), 'templates': {'uri': URI}, 'variables': ['uri'],
-            'secret': 'own', 'configMap': 'tools', **settings}, 'sales', self.call)
+            'secret': 'own', 'configMap': 'tools', **settings}, 'sales', self.call, bundle)
         return self.written and {key: base64.b64decode(value) for key, value in self.written['data'].items()}
 
     def test_a_uri_has_the_current_login_whatever_its_bytes(self):
@@ -55,6 +56,42 @@ class CompleteBinding(unittest.TestCase):
             uri = urlsplit(self.complete()['uri'].decode())
             self.assertEqual([unquote_to_bytes(uri.username), unquote_to_bytes(uri.password), uri.hostname, uri.path],
                              [value[::-1], value, 'db', '/orders'])
+
+    def publish(self, sslmode):
+        data = {key: base64.b64encode(value) for key, value in {'ca.crt': b'CA', 'sslmode': sslmode}.items()}
+        self.objects['shop/secrets/ca'] = {'data': data}
+        self.offer(entries={'type': 'postgresql', 'sslmode': 'disable', 'jdbc': 'jdbc:postgresql://db/orders'},
+                   authority={'name': 'ca', 'keys': {'ca.crt': 'ca.crt', 'sslmode': 'sslmode'}})
+
+    def variables(self):
+        bundle = self.source / 'bundle'
+        with mock.patch.object(server_trust, 'BINDINGS', self.folder.parent):
+            written = self.complete(str(bundle), sharedBy=OWNER, verifies=True, variables=[])
+        return {name: bundle.read_text().split() if value == bytes(bundle) else value
+                for name, value in written.items() if name.isupper()}
+
+    def test_a_shared_database_is_verified_once_its_members_have_the_certificate(self):
+        roots = {'NODE_EXTRA_CA_CERTS': ['CA'], 'PGSSLROOTCERT': ['CA']}
+        self.publish(b'disable')
+        self.assertEqual(self.variables(), roots)
+
+        self.publish(b'require')
+
+        self.assertEqual(self.variables(), {**roots, 'PGSSLMODE': b'verify-full'})
+        self.assertEqual(Path(self.folder, 'jdbc').read_text(),
+                         'jdbc:postgresql://db/orders?sslmode=verify-ca&sslrootcert=%s/ca.crt' % self.folder)
+
+    def test_no_variable_locks_the_pod_out_of_a_database_without_a_ca(self):
+        self.publish(b'require')
+        Path(self.folder.parent, 'other').mkdir()
+        Path(self.folder.parent, 'other/type').write_text('postgresql')
+
+        self.assertEqual(self.variables(), {'NODE_EXTRA_CA_CERTS': ['CA']})
+
+    def test_a_fixed_template_gets_no_mode_that_needs_the_ca(self):
+        self.publish(b'require')
+
+        self.assertEqual(self.complete(sharedBy=OWNER)['sslmode'], b'disable')
 
     def test_a_shared_binding_has_only_the_offered_entries_as_files_and_keys(self):
         self.offer()

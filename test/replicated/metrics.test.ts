@@ -44,7 +44,8 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter })
 
   test('Prometheus scrapes each member on the port of its probes', () => {
     const { selector, podMetricsEndpoints } = objectOf(aMonitored(), 'PodMonitor', 'orders').spec;
-    expect(podMetricsEndpoints).toEqual([{ port, path: '/metrics', interval: '30s' }]);
+    const tlsConfig = { ca: { secret: { name: 'orders-generated-ca', key: 'ca.crt' } }, serverName: 'orders-primary' };
+    expect(podMetricsEndpoints).toEqual([{ port, path: '/metrics', interval: '30s', ...port === 'patroni' && { scheme: 'https', tlsConfig } }]);
     expect(selector.matchLabels).toEqual({ 'app.kubernetes.io/instance': 'orders', 'app.kubernetes.io/component': 'database' });
   });
 

@@ -22,10 +22,11 @@ describe('a pooler', () => {
     expect(added[1].spec.dnsNames).toContain('orders-pooler.shop.svc');
   });
 
-  test('has no token, and no Secret but its own', () => {
+  test('has no token, and no Secret but its own and those of the certificate', () => {
     const { spec } = objectOf(Chart.of(pooled()), 'Deployment', 'orders-pooler').spec.template;
 
-    expect([spec.automountServiceAccountToken, spec.volumes.flatMap(({ secret }: any) => secret?.secretName ?? [])]).toEqual([false, ['orders-pooler']]);
+    expect([spec.automountServiceAccountToken, spec.volumes.flatMap(({ secret }: any) => secret?.secretName ?? [])])
+      .toEqual([false, ['orders-generated-ca', 'orders-pooler', 'orders-generated-tls']]);
   });
 
   test('is the only pod that its clients reach', () => {
@@ -42,7 +43,7 @@ describe('a pooler', () => {
     ['pooler-uri', {}, ''],
     ['pooler-uri', withTls(ServerTls.fromSecret(AppSecret.existing('own', ['tls.crt', 'tls.key', 'ca.crt']))), '?sslmode=require'],
     ['verifying-pooler-uri', withTls(ServerTls.certManager('ca')), '?sslmode=verify-full&sslrootcert=/etc/server-ca/orders-server-tls/ca.crt'],
-  ])('gives clients a uri, and has TLS on both sides or on none: %#', (key, props, query) => {
+  ])('gives clients a uri, and requires TLS only with tls: %#', (key, props, query) => {
     const database = pooled(props);
     const chart = Chart.of(database);
     aWebApp(chart).connectTo(database.pooled('orders'), { env: { URL: 'uri' } });
@@ -51,7 +52,7 @@ describe('a pooler', () => {
       .toContainEqual({ name: 'URL', valueFrom: { secretKeyRef: { name: 'orders-db-orders', key } } });
     expect(JSON.parse(filesOf(chart, 'orders-controller', 'controller')['want.json']).secrets[1].strings[key])
       .toBe(`postgresql://orders:{password}@orders-pooler.{namespace}.svc:5432/orders${query}`);
-    expect(iniOf(props).match(/.*sslmode.*/g)).toEqual(query ? ['client_tls_sslmode = require', 'server_tls_sslmode = verify-full'] : null);
+    expect(iniOf(props).match(/.*sslmode.*/g)).toEqual(query ? ['client_tls_sslmode = require', 'server_tls_sslmode = verify-full'] : ['client_tls_sslmode = prefer']);
   });
 
   test('isn\'t bypassed by the uri of an existing Secret', () => {

@@ -11,6 +11,11 @@ function generatedBy(props: Partial<ReplicatedDatabaseProps> = {}): any[] {
   return JSON.parse(objectOf(aDatabase(aLenientChart(), props), 'ConfigMap', 'orders-credentials').data['secrets.json']);
 }
 
+const OF_CERTIFICATE = {
+  apiGroups: [''], resources: ['secrets'], verbs: ['get', 'watch', 'create', 'patch'],
+  resourceNames: ['orders-generated-tls', 'orders-generated-ca'],
+};
+
 describe('a ReplicatedDatabase with only the required props', () => {
   const database = aDatabase(aLenientChart());
   const { spec } = objectOf(database, 'StatefulSet', 'orders');
@@ -123,11 +128,11 @@ describe('existing Secrets', () => {
     expect(objectsOf(aDatabase(aChart(), props)).filter(({ kind }) => kind === 'Job')).toEqual([]);
   });
 
-  test('the controller may read them, update those of clients, and create none', () => {
+  test('the controller may read them, update those of clients, and create only those of the certificate', () => {
     const { rules } = objectOf(aDatabase(aChart(), props), 'Role', 'orders-controller');
     expect(rules.filter(({ resources }: any) => resources.includes('secrets')))
       .toEqual([{ apiGroups: [''], resources: ['secrets'], resourceNames: ['our-system', 'our-clerk'], verbs: ['get', 'watch'] },
-        { apiGroups: [''], resources: ['secrets'], resourceNames: ['our-clerk'], verbs: ['patch'] }]);
+        { apiGroups: [''], resources: ['secrets'], resourceNames: ['our-clerk'], verbs: ['patch'] }, OF_CERTIFICATE]);
   });
 
   test('contain the passwords of the members', () => {
@@ -144,6 +149,7 @@ describe('existing Secrets', () => {
     expect(volume.projected.sources.slice(1)).toEqual([
       { secret: { name: 'our-clerk', items: [{ key: 'username', path: 'username' }, { key: 'password', path: 'password' }] } },
       { secret: { name: 'our-clerk', items: [{ key: 'uri', path: 'uri' }], optional: true } },
+      { secret: { name: 'orders-generated-ca', items: ['ca.crt', 'sslmode'].map((key) => ({ key, path: key })) } },
     ]);
   });
 
@@ -226,6 +232,7 @@ describe('the controller of a database', () => {
     expect(specOf('Role').rules.filter(({ resources }: any) => resources.includes('secrets'))).toEqual([
       { apiGroups: [''], resources: ['secrets'], resourceNames: names, verbs: ['get', 'watch'] },
       { apiGroups: [''], resources: ['secrets'], resourceNames: names, verbs: ['create', 'patch'] },
+      OF_CERTIFICATE,
     ]);
   });
 

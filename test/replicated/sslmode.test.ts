@@ -4,7 +4,7 @@ import { aChart, aDatabase, aOneOffJob, aWorker, objectOf } from '../given';
 
 describe('the entry sslmode of PostgreSQL', () => {
   test.each([
-    ['disable', undefined],
+    ['require', ServerTls.generated()],
     ['require', ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']))],
     ['verify-full', ServerTls.certManager('internal')],
   ])('follows from tls: %s', (sslmode, tls) => {
@@ -17,7 +17,8 @@ describe('the entry sslmode of PostgreSQL', () => {
   test('runs no Job again that a release has run without it', () => {
     const chart = aChart();
     const job = aOneOffJob(chart, { rerunOnUpgrade: true });
-    job.connectTo(aDatabase(chart));
+    const tls = ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']));
+    job.connectTo(aDatabase(chart, { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls }) }));
     const binding = job.node.findAll().find((one) => (one as ApiObject).name === 'import-binding-orders') as ApiObject;
     const { name } = job.job.toJson().metadata;
 

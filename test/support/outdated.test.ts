@@ -51,6 +51,6 @@ describe('default images', () => {
   });
 
   test('include the name of PgBouncer\'s stand-in', () => {
-    expect(images).toContain(/^names='(.*)'/m.exec(read('test/e2e/pooler/pgbouncer.image'))![1]);
+    expect(images).toContain(/^names='([^ ']*)/m.exec(read('test/e2e/pooler/pgbouncer.image'))![1]);
   });
 });

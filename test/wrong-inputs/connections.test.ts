@@ -21,7 +21,7 @@ testRejected('invalid connections', [
   ['a binding name with a space', connect((scope) => aDatabase(scope), { name: 'my db' }),
     '[shop/api] connectTo: name must be a DNS label (lower-case letters, digits and \'-\', starting with a letter), got \'my db\': use a name such as \'my-app\''],
   ['an unknown binding entry', connect((scope) => aDatabase(scope), { env: { PGHOST: 'hostname' } }),
-    '[shop/api] PGHOST refers to \'hostname\' of \'orders\', which has type, provider, host, port, database, jdbc, sslmode, username, password, uri, encoded-username, encoded-password: use one of these'],
+    '[shop/api] PGHOST refers to \'hostname\' of \'orders\', which has type, provider, host, port, database, jdbc, ca-file, username, password, uri, ca.crt, sslmode, sslrootcert, encoded-username, encoded-password: use one of these'],
   ['an existing variable', (chart) => aWebApp(chart, { env: { PGHOST: 'elsewhere' } }).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } }),
     '[shop/api] the variable PGHOST is set already, to something else: use another name'],
   ['a database in another namespace', connect((scope) => aDatabase(new Chart(scope.node.root, 'stock', { namespace: 'stock' }))),
@@ -74,5 +74,5 @@ testRejected('invalid connections', [
   ['a binding variable with a space', connect((scope) => aDatabase(scope), { env: { 'PG HOST': 'host' } }),
     '[shop/api] connectTo: a variable\'s name must have letters, digits and \'_\' only and start with no digit, got \'PG HOST\''],
   ['an entry name from Object.prototype', connect((scope) => aDatabase(scope), { env: { PGHOST: 'constructor' } }),
-    '[shop/api] PGHOST refers to \'constructor\' of \'orders\', which has type, provider, host, port, database, jdbc, sslmode, username, password, uri, encoded-username, encoded-password: use one of these'],
+    '[shop/api] PGHOST refers to \'constructor\' of \'orders\', which has type, provider, host, port, database, jdbc, ca-file, username, password, uri, ca.crt, sslmode, sslrootcert, encoded-username, encoded-password: use one of these'],
 ]);

@@ -82,10 +82,13 @@ export function withoutHookPrograms(template: unknown): unknown {
   return JSON.parse(JSON.stringify(template).replace(/-(member|python)-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"/g, '"'));
 }
 
-/** Returns the names of the Secrets that a Job generates from a ConfigMap. */
+/** Returns the names of the Secrets that a Job or a controller generates from a ConfigMap. */
 export function generatedSecretNames(configMap: KubeObject): string[] {
   try {
-    return JSON.parse((componentOf(configMap) && configMap.data?.['secrets.json']) ?? '[]').map(({ name }: any) => String(name));
+    const { 'secrets.json': ofJob = '[]', 'want.json': ofController = '{}' } = (componentOf(configMap) && configMap.data) ?? {};
+    const { certificate } = JSON.parse(ofController);
+    const names = JSON.parse(ofJob).map(({ name }: any) => name);
+    return [...names, ...certificate ? [certificate.secretName, certificate.authority] : []].map(String);
   } catch {
     return [];
   }

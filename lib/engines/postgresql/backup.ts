@@ -1,6 +1,6 @@
 import { ClusterFacts, EngineSpec, Parameters, secretVariables } from '..';
 import { BackupJobSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
-import { AppSecret, PodField, Variable, entryPoints, optionalModules } from '../../pod/config';
+import { AppSecret, FileSource, PodField, Variable, entryPoints, optionalModules } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { CONFIG_PATH, PRODUCT } from './config';
 import { checkIdentifier } from './identifier';
@@ -11,6 +11,8 @@ interface BackupOptions {
   /** The directory of PostgreSQL's programs. */
   readonly programs: string;
   readonly passwords: AppSecret;
+  /** What the Jobs verify the members by. */
+  readonly files: { [path: string]: FileSource };
 }
 
 /** The TLS server from which backup Jobs read a member's files. */
@@ -89,10 +91,11 @@ function memberPrograms(): { [file: string]: string } {
   };
 }
 
-function job(program: string, { programs, passwords }: BackupOptions): BackupJobSpec {
+function job(program: string, { programs, passwords, files }: BackupOptions): BackupJobSpec {
   return {
     command: [...INTERPRETER, `/etc/backup-job/${program}.py`, programs],
     programs: { ...entryPoints('postgresql/backup/job', program), ...entryPoints('postgresql/backup', 'archive_get') },
     variables: secretVariables(passwords, passwordKeys(['SUPERUSER'])),
+    files,
   };
 }

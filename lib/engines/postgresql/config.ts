@@ -1,4 +1,4 @@
-import { Durability, Parameters, ServerTls } from '..';
+import { AUTHORITY_FOLDER, Durability, GENERATED_FOLDER, Parameters, ServerTls } from '..';
 import { writeYaml } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
 import { loggingParameters } from './logging';
@@ -53,6 +53,8 @@ export interface PatroniConfigOptions {
   readonly isEncrypted: boolean;
 }
 
+/** Patroni's API always presents it, and the server unless `tls` has another. */
+const GENERATED = { certfile: `${GENERATED_FOLDER}/tls.crt`, keyfile: `${GENERATED_FOLDER}/tls.key` };
 /** Time until a silent replication connection is closed: well above the round trip to any region. */
 const WAL_TIMEOUT = '5s';
 /** Patroni's default, in bytes: an asynchronous replica that lacks more WAL isn't promoted. */
@@ -186,7 +188,8 @@ function localConfig(options: PatroniConfigOptions): object {
       standby_leader_label_value: PRIMARY,
     },
     // IPv4 and IPv6
-    restapi: { listen: `*:${PATRONI_PORT}` },
+    restapi: { listen: `*:${PATRONI_PORT}`, ...GENERATED },
+    ctl: { cacert: `${AUTHORITY_FOLDER}/ca.crt` },
     // watchdog.py. `testing` is Patroni's driver for a named pipe. The margin leaves room for a loop that waits for the API server
     watchdog: { mode: 'automatic', driver: 'testing', device: '/dev/shm/watchdog', safety_margin: 3 },
     postgresql: {
@@ -234,7 +237,9 @@ function defaultParameters({ derived, declared, isEncrypted }: PatroniConfigOpti
     huge_pages: 'off',
     ...RESERVED_CONNECTIONS,
     ...LOST_CLIENT_PARAMETERS,
-    ...(isEncrypted ? { ssl: 'on', ssl_cert_file: ServerTls.CERTIFICATE, ssl_key_file: ServerTls.KEY } : {}),
+    ssl: 'on',
+    ssl_cert_file: isEncrypted ? ServerTls.CERTIFICATE : GENERATED.certfile,
+    ssl_key_file: isEncrypted ? ServerTls.KEY : GENERATED.keyfile,
     log_line_prefix: '%m [%p] %q%u@%d ',
     ...loggingParameters(declared),
     ...splitParameters(derived).local,

@@ -1,12 +1,12 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, PostgresFeatures, ServerTls, checkMinimum,
-  checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
+  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, GENERATED_FOLDER, GeneratedCertificate, HELD_SECONDS, MemberFolder, MemberVolume,
+  PostgresFeatures, ServerTls, checkMinimum, checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
-import { PodField, Variable, entryPoints } from '../../pod/config';
+import { FileSource, PodField, Variable, entryPoints } from '../../pod/config';
 import { Check } from '../../core';
-import { Probe, Volume } from '../../pod';
+import { AppProtocol, Probe, Volume } from '../../pod';
 import { Right } from '../../workload';
 import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
 import { clientSpec } from './clients';
@@ -74,9 +74,9 @@ export interface PostgresqlEngineProps {
   readonly maximumReplicaLag?: Size;
 
   /**
-   * The TLS (SSL) server certificate. With it, clients and members must use TLS, so enable TLS in existing clients first.
+   * The TLS (SSL) server certificate. With it, all clients must use TLS: `inspect` names those that don't yet.
    *
-   * @default - no TLS: only NetworkPolicies protect the connections
+   * @default - a generated certificate, which members and connected apps verify. Clients without TLS are accepted too
    */
   readonly tls?: ServerTls;
 
@@ -123,7 +123,7 @@ const SERVICE = 'members';
 const SERVICE_FILE = 'pg_service.conf';
 const TCP_USER_TIMEOUT = Duration.seconds(5);
 const SERVICE_FILES = { [SERVICE_FILE]: `[${SERVICE}]\ntcp_user_timeout=${TCP_USER_TIMEOUT.toMilliseconds()}\n` };
-const PATRONI = { name: 'patroni', port: PATRONI_PORT };
+const PATRONI = { name: 'patroni', port: PATRONI_PORT, appProtocol: AppProtocol.HTTPS };
 /** Members and the controller use both ports, clients only the first. */
 const PORTS = [{ name: PRODUCT, port: CLIENT_PORT }, PATRONI].map((port) => ({ ...port, betweenMembers: true, forController: true }));
 /** A new primary gets connections only when it is ready. A member counts as unready after 14 seconds. */
@@ -157,7 +157,9 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
     const config = this.configOptions(check, cluster, declared);
     const processMemory = this.props.processMemoryLimit ?? defaultProcessMemory(cluster.memory, { ...config.derived, ...config.declared });
     const passwords = cluster.passwords(PASSWORDS);
-    const spec = withBackups(cluster, { programs: folder, passwords }, {
+    const { tls } = this.props;
+    const generated = new GeneratedCertificate(scope, cluster.name, tls?._isGenerated ? undefined : tls?.secret!.name);
+    const spec = withBackups(cluster, { programs: folder, passwords, files: generated.authorityFiles }, {
       image,
       user,
       // for initdb and peer authentication
@@ -173,7 +175,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       },
       folder: memberFolder(config),
       restartFor: JSON.stringify(restartSettings(config)),
-      files: this.props.tls?.files,
+      files: { ...tls?.files, [GENERATED_FOLDER]: FileSource.secretFolder(generated.secret), ...generated.authorityFiles },
       volumes: volumes(cluster),
       dataPath: DATA_PATH,
       ports: PORTS,
@@ -188,7 +190,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
       rights: rights(cluster, passwords.name),
-      ...clientSpec(this.props.tls),
+      ...clientSpec(tls),
       reservedConfigMaps: patroniConfigMaps(cluster.name),
       exemptions: [PASSWORDS_IN_VARIABLES],
       controller: controllerSpec(config, declared),
@@ -225,7 +227,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       () => checkReservedNames(check, cluster, RESERVED_NAMES),
       () => {
         checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'PostgreSQL, Patroni and its callbacks need room');
-        checkParameters(check, this.parameters, { members, memory, major: version.major, hasFallback: true, hasTls: tls !== undefined });
+        checkParameters(check, this.parameters, { members, memory, major: version.major, hasFallback: true });
       },
     );
     return { extensions, slots, initdb };

@@ -95,10 +95,7 @@ interface Server {
   /** The memory of one member. */
   readonly memory: Size;
   /** Whether members fall back to the previous value of a parameter that the server rejects. */
-  readonly hasFallback?: boolean;
-  /** Whether the prop `tls` sets the parameters of TLS. */
-  readonly hasTls?: boolean;
-}
+  readonly hasFallback?: boolean;}
 
 /** Reports a problem with parameters unless the condition holds. */
 type Report = (holds: boolean, message: string) => void;

@@ -33,6 +33,8 @@ export interface BindingContent {
   readonly caSecret?: string;
   /** The Secret whose `ca.crt` is also mounted at `mountedCaFile()`. */
   readonly mountedCa?: string;
+  /** The CAs that the server's controller publishes. */
+  readonly authority?: Authority;
   /** The Service, if all connections of a client go through it. Not an entry. */
   readonly proxied?: ProxiedService;
   /** Whether it is a database or a store with several members, whose clients hang after a lost node. Not an entry. */
@@ -41,6 +43,13 @@ export interface BindingContent {
   readonly uriTemplate?: string;
   /** The construct in another namespace, from which the pods fetch the other entries when they start. */
   readonly sharedBy?: { readonly name: string; readonly namespace: string };
+}
+
+/** A Secret with all CAs that the members of a cluster may present. */
+export interface Authority {
+  readonly secret: string;
+  /** A key with these CAs. It exists once they include that of the declared certificate. */
+  readonly key: string;
 }
 
 /** A Service that clients can reach through a proxy in their pod. */

@@ -1,6 +1,7 @@
 import type { Construct } from 'constructs';
 import { AppSecret, FileSource, Variable } from '../config';
 import { Check, Slot, copyOf, pickBy, quote } from '../../core';
+import { bindingFor } from './authority';
 import { entryNames } from './binding';
 import { WORKLOAD_NAME, bindingVariable } from './binding-variable';
 import { externalBinding } from './external/binding-options';
@@ -133,7 +134,8 @@ export class Connection implements IConnectable {
   public variable(entry: string): Variable {
     return Variable._of((client, prop, name) => {
       const check = new Check(client);
-      const { facts } = this._resolve(check, client);
+      const { facts: ofServer } = this._resolve(check, client);
+      const facts = ofServer && bindingFor(client, ofServer);
       check.that(facts !== undefined, () => `${prop}: the connection '${this.name}' has no kind, and therefore no binding: set one, such as { kind: 'kafka' }`);
       checkConnected(client, this.name, prop);
       checkLoginVariable(client, facts!, name, entry);

@@ -1,4 +1,5 @@
 export * from './api-server';
+export * from './authority';
 export * from './binding';
 export * from './binding-variable';
 export * from './cluster-addresses';

@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import { Check, atSynthesis, pickBy, quote, warnNow } from '../../core';
 import { Kube, emit } from '../../core/manifest';
 import { FileSource, emitFiles, knownKeys } from '../config';
+import { offersTls } from './authority';
 import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 import { derivedEntries } from './derived-entries';
 import { externalBinding } from './external/binding-options';
@@ -77,7 +78,8 @@ export function allowClient(target: Target, client: AllowedClient): void {
   const grant = new Construct(scope, id);
   const metadata = { name: grantName(labels.pod[INSTANCE_LABEL], client), labels: labels.all };
   emitFiles(grant, 'ConfigMap', metadata.name, labels, { 'offer.json': `${JSON.stringify(offer, undefined, 2)}\n` });
-  const rules = Object.entries({ configmaps: [metadata.name], secrets: offer.secrets.map((secret) => secret.name) })
+  const readable = [...offer.secrets, ...offer.authority ? [offer.authority] : []];
+  const rules = Object.entries({ configmaps: [metadata.name], secrets: readable.map((secret) => secret.name) })
     .filter(([, names]) => names.length > 0)
     .map(([resource, resourceNames]) => ({ apiGroups: [''], resources: [resource], resourceNames, verbs: ['get'] }));
   emit(grant, 'Role', Kube.Role, { metadata, props: { rules }, fields: ['rules'] });
@@ -104,11 +106,13 @@ function warnOfOtherKeys(scope: Construct, client: AllowedClient, { name, keys }
 interface Offer extends Pick<BindingContent, 'entries' | 'secrets'> {
   readonly templates: BindingContent['entries'];
   readonly needsCa: boolean;
+  /** The entries for a client that gives its drivers the CA. Any other would be locked out by them. */
+  readonly authority?: SecretEntries;
 }
 
 /** The Secret with the CA also has the server's private key, so the client brings its own copy of the CA. */
 function offerOf(facts: BindingContent): Offer {
-  const { mountedCa, server } = facts;
+  const { mountedCa, server, authority } = facts;
   // a generated URI has the path of the CA in the owner's pods
   const isKept = (entry: string): boolean => server === undefined || entry !== 'uri';
   const secrets = facts.secrets.map(({ name, keys }) => ({ name, keys: pickBy(keys, isKept) }));
@@ -117,5 +121,9 @@ function offerOf(facts: BindingContent): Offer {
   const [entries, templates] = [facts.entries, derivedEntries({ ...facts, secrets }, FOLDER)]
     .map((texts) => Object.fromEntries(Object.entries(texts).map(([entry, text]) => [entry, moved(text)])));
   const readable = secrets.filter(({ name }) => name !== mountedCa);
-  return { entries, templates, secrets: readable, needsCa: mountedCa !== undefined };
+  const keys = authority && { [CA_CERTIFICATE]: authority.key, ...offersTls(facts) && { sslmode: 'sslmode' } };
+  return {
+    entries, templates, secrets: readable, needsCa: mountedCa !== undefined,
+    ...authority && { authority: { name: authority.secret, keys: keys! } },
+  };
 }

@@ -54,6 +54,7 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
     () => extensionsOf(check, props, settings.logins, imageName === undefined ? standardImage(version)._extensions(version) : undefined),
     () => checkServerParameters(check, given, version, settings),
     () => checkServerTls(check, tls),
+    () => check.that(!tls?._isGenerated, 'tls is ServerTls.generated(), but the operator generates its own: use ServerTls.selfSigned()'),
     () => checkInitdb(check, initdb),
     () => CNPG.checkSupport(check, 'engine.', props, {
       version: true, parameters: true, tls: true, extensions: true,

@@ -4,7 +4,7 @@ import { BACKUP_METRICS } from '../../backup';
 import { Check, Labels } from '../../core';
 import type { ImportSpec } from '../../engines';
 import { ContainerKind, resolveResources } from '../../pod';
-import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
+import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT, VERIFICATION } from '../../pod/network';
 import { Alert, StatelessWorkload, ToolPod, controllerWorkload, runbook, writesReports } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
@@ -61,7 +61,7 @@ export class Importer extends Construct {
     const { sources, cutOver, offline } = cluster.dataImport!;
     const { parameters, localeProps } = cluster.engine._postgres!();
     const server = (folder: string, dbname: string, own?: Cluster) =>
-      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { ...addressAndTls(own), user: spec.superuser } } });
+      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { host: addressOf(own).service, user: spec.superuser } } });
     const usersOf = (name: string): string[] => logins.filter(({ database }) => database === name).map(({ username }) => username);
     return {
       name: cluster.name,
@@ -88,22 +88,15 @@ export class Importer extends Construct {
     });
   }
 
-  /** Mounts the password, and the CA if clients get one. */
+  /** Mounts the password, and what verifies the members. */
   private connectAsSuperuser(workload: StatelessWorkload, connection: Connection, volume: string, { systemSecret }: Cluster): void {
-    const file = (name: string, key: string, path: string) => ({ secret: { name, items: [{ key, path }] } });
-    const { mountedCa } = connection._resolve(new Check(this), this).facts!;
-    const sources = [file(systemSecret, this.spec.passwordKey, 'password'), ...mountedCa ? [file(mountedCa, CA_CERTIFICATE, CA_CERTIFICATE)] : []];
+    const file = (name: string, entry: string, path: string) => ({ secret: { name, items: [{ key: entry, path }] } });
+    const { secret, key } = connection._resolve(new Check(this), this).facts!.authority!;
+    const sources = [file(systemSecret, this.spec.passwordKey, 'password'), file(secret, key, CA_CERTIFICATE), file(secret, VERIFICATION, 'sslmode')];
     const mount = { volume: `${volume}-login`, path: `${SERVICE_BINDING_ROOT}/${volume}`, readOnly: true };
     workload.connectTo(connection, { networkOnly: true });
     workload.pod.addVolume({ name: mount.volume, projected: { sources, defaultMode: 0o440 } }, mount);
   }
-}
-
-/** Returns parameters of libpq that protect a connection as well as those of the cluster's clients. */
-function addressAndTls(cluster: Cluster): object {
-  const { clientUri, verifyingClientUri } = cluster.spec;
-  const [, query] = (verifyingClientUri ?? clientUri!).split('?');
-  return { host: addressOf(cluster).service, sslmode: new URLSearchParams(query).get('sslmode') ?? undefined };
 }
 
 function sourceFolder(index: number): string {

@@ -47,6 +47,7 @@ export class OperatorPods extends Construct {
 const NO_BINDINGS = {
   identity: { serviceAccount: '' },
   checkEnv: () => undefined, addEnv: () => undefined, addVolume: () => undefined, addHelper: () => undefined, addProxy: () => undefined,
+  adjust: () => undefined,
 };
 
 function exemptFromSelecting({ metadata }: ApiObject): void {

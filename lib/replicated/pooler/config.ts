@@ -1,4 +1,4 @@
-import { Parameters, ServerTls } from '../../engines';
+import { AUTHORITY_FOLDER, GENERATED_FOLDER, Parameters, ServerTls } from '../../engines';
 import { LOOKUP_CONNECTIONS } from './pools';
 import { POOLER_ROLE, RECONNECT, ResolvedPooler } from './resolve-pooler';
 import { sessionReset } from './session-reset';
@@ -27,10 +27,15 @@ const DEFAULTS: Parameters = {
   log_connections: '0', log_disconnections: '0',
 };
 
-const TLS: Parameters = {
+const REQUIRED_TLS: Parameters = {
   client_tls_sslmode: 'require', client_tls_cert_file: ServerTls.CERTIFICATE, client_tls_key_file: ServerTls.KEY,
-  server_tls_sslmode: 'verify-full', server_tls_ca_file: ServerTls.AUTHORITY,
+  server_tls_sslmode: 'verify-full',
 };
+const OFFERED_TLS: Parameters = {
+  client_tls_sslmode: 'prefer', client_tls_cert_file: `${GENERATED_FOLDER}/tls.crt`, client_tls_key_file: `${GENERATED_FOLDER}/tls.key`,
+};
+/** start.sh writes `server_tls_sslmode` there: members get the default certificate by a rolling update. */
+const VERIFICATION = '%include /dev/shm/verification.ini\n';
 
 /** The Service can lead to a demoted primary for a moment, and a pool would keep that read-only connection for an hour. */
 const LEAVE_STANDBY = 'select pg_catalog.pg_terminate_backend(pg_catalog.pg_backend_pid()) where pg_catalog.pg_is_in_recovery()';
@@ -56,11 +61,13 @@ export function pgbouncerIni({ poolMode, parameters, pools, tls }: ResolvedPoole
       auth_user: POOLER_ROLE,
       auth_dbname: 'postgres',
       auth_query: `select * from ${POOLER_ROLE}.verifier($1)`,
-      ...tls && TLS,
+      ...tls ? REQUIRED_TLS : OFFERED_TLS,
+      server_tls_ca_file: `${AUTHORITY_FOLDER}/ca.crt`,
       ...DEFAULTS,
       ...sessionReset(poolMode, parameters),
       ...parameters,
     })),
+    ...tls ? [] : [VERIFICATION],
   ].join('\n');
 }
 

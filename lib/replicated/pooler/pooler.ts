@@ -3,7 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { posix } from 'path';
 import { Labels } from '../../core';
-import { ServerTls } from '../../engines';
+import { AUTHORITY_FOLDER, GENERATED_FOLDER, ServerTls } from '../../engines';
 import { ContainerOptions, Metadata, PodOptions, PodTemplate, Probe, resolveSecurity } from '../../pod';
 import { emitVersionedFiles, programSources, referenceTo, scriptsIn } from '../../pod/config';
 import { NetworkPolicy, Peer } from '../../pod/network';
@@ -73,7 +73,8 @@ export class Pooler extends Construct {
       PGPORT: String(port),
       // pooler_drain.py finds the heartbeat by it
       PGAPPNAME: `${poolMode} pooler`,
-      ...tls && { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ServerTls.AUTHORITY },
+      ...tls && { PGSSLMODE: 'verify-full' },
+      PGSSLROOTCERT: `${AUTHORITY_FOLDER}/ca.crt`,
     };
     return {
       name: PRODUCT, image, resources,
@@ -88,16 +89,20 @@ export class Pooler extends Construct {
   }
 
   private mountVolumes(pod: PodTemplate): void {
-    const { pooler, pooler: { name, tls }, database } = this;
+    const { pooler, pooler: { name, tls, generated }, database } = this;
     const data = { 'pgbouncer.ini': pgbouncerIni(pooler, database) };
     const sources = [
       { configMap: referenceTo(emitVersionedFiles(this, 'ConfigMap', { name, labels: this.labels.all }, { data })) },
       ...programSources(this, PRODUCT, 'pooler', scriptsIn(`${__dirname}/programs`)),
     ];
     pod.addVolume({ name: 'pooler', projected: { sources } }, { volume: 'pooler', path: PATH, readOnly: true });
-    const mountSecret = (volume: string, secretName: string, path: string): void =>
-      pod.addVolume({ name: volume, secret: { secretName, defaultMode: 0o440 } }, { volume, path, readOnly: true });
+    const mountSecret = (volume: string, secretName: string, path: string, keys?: string[]): void => {
+      const items = keys?.map((key) => ({ key, path: key }));
+      pod.addVolume({ name: volume, secret: { secretName, items, defaultMode: 0o440 } }, { volume, path, readOnly: true });
+    };
     mountSecret('credentials', name, CREDENTIALS);
+    mountSecret('generated-tls', generated.secret.name, GENERATED_FOLDER);
+    mountSecret('authority', generated.authority.secret, AUTHORITY_FOLDER, generated.authoritySecret.keys);
     if (tls !== undefined) {
       mountSecret('tls', tls.secret!.name, posix.dirname(ServerTls.KEY));
     }

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Defaults } from '../../core';
-import { ClusterSettings, Engine, Parameters, ServerTls } from '../../engines';
+import { ClusterSettings, Engine, GENERATED_CERTIFICATE, GeneratedCertificate, Parameters, ServerTls } from '../../engines';
 import { ContainerKind, ResolvedResources, resolveResources } from '../../pod';
 import { POOLER_PARAMETERS } from './parameters';
 import { PooledLogin, Pools, sizePools } from './pools';
@@ -19,6 +19,7 @@ export interface ResolvedPooler extends PoolerSettings {
   readonly pools: Pools;
   /** The certificate of the members, which the pooler presents too. */
   readonly tls?: ServerTls;
+  readonly generated: GeneratedCertificate;
 }
 
 /** The user ID in the default image. */
@@ -67,5 +68,6 @@ export function resolvePooler(
       'pooler reserves the name \'pgbouncer\' for its console: rename that database or user'),
   );
   const { parameters, tls } = engine._postgres!();
-  return { ...settings, name: name!, pools: sizePools(check, settings, logins, parameters), tls: tls?._forCluster(scope, cluster.name) };
+  const pools = sizePools(check, settings, logins, parameters);
+  return { ...settings, name: name!, pools, tls: tls?._forCluster(scope, cluster.name), generated: GENERATED_CERTIFICATE.get(scope)! };
 }

@@ -60,7 +60,7 @@ describe('Migration before a rollout', () => {
   test('separates the migration from the container with the API token', () => {
     const mounts = (container: any) => container.volumeMounts.map(({ name }: any) => name).sort();
     expect(job.spec.template.spec.automountServiceAccountToken).toBe(false);
-    expect(mounts(initContainers[1])).toEqual(['binding-orders', 'passwd', 'tmp']);
+    expect(mounts(initContainers[1])).toEqual(['binding-orders', 'ca-orders-generated-ca', 'passwd', 'tmp']);
     expect(mounts(containers[0])).toEqual(['api-token', 'tmp', 'tools']);
     expect(containers[0].env.map(({ name }: any) => name)).toEqual(['JOB']);
     expect(volumes.find(({ name }: any) => name === 'api-token').projected.sources).toHaveLength(3);

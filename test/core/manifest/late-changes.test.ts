@@ -2,7 +2,7 @@ import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
 import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../../../lib';
 import { FIRST_DATABASE } from '../../../lib/analysis/updates';
 import { objectOf, objectsOf } from '../../declared';
-import { HOME, aChart, aDatabase, aWebApp } from '../../given';
+import { VERIFYING, HOME, aChart, aDatabase, aWebApp } from '../../given';
 
 describe('objects that were rendered before a later change', () => {
   test.each<[string, (app: ReturnType<typeof aWebApp>) => unknown]>([
@@ -61,7 +61,7 @@ describe('output independent of the order of calls', () => {
 
   test('has variables of a binding before the app\'s variables that refer to them', () => {
     const env = JSON.parse(podOf((app, chart) => app.connectTo(aDatabase(chart), { env: { PGHOST: 'host', PGPORT: 'port' } }), { env: { ADDRESS: '$(PGHOST):$(PGPORT)' } })).spec.containers[0].env;
-    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'PGPORT', 'ADDRESS', 'SERVICE_BINDING_ROOT', 'HOME']);
+    expect(env.map(({ name }: any) => name)).toEqual([...VERIFYING, 'PGHOST', 'PGPORT', 'ADDRESS', 'SERVICE_BINDING_ROOT', 'HOME']);
   });
 
   test('sorts long chains of references quickly', () => {

@@ -18,7 +18,7 @@ const IN_NAMESPACE = `--namespace=${NAMESPACE}`;
 const news = (ofDatabase = {}, ofWorker = {}): Build => (chart) => {
   const feeds = new ReplicatedDatabase(chart, 'feeds', { engine: engineWith(), storage: { size: Size.gibibytes(5) }, backup, ...ofDatabase });
   web(chart, { image: 'docker.io/miniflux/miniflux:2.3.4', command: undefined, env: { RUN_MIGRATIONS: '1' } })
-    .connectTo(feeds.database('feeds'), { env: { DATABASE_URL: 'uri', PGSSLMODE: 'sslmode' } });
+    .connectTo(feeds.database('feeds'), { env: { DATABASE_URL: 'uri' } });
   worker(chart, ofWorker);
 };
 const hasItsRow = () => project.expect(['shell', 'feeds', IN_NAMESPACE, '--', '-Atc', 'table kept'], 0, /^feeds$/m);

@@ -13,13 +13,13 @@ export interface Member {
 /** Calls Patroni's REST API on a member: `patroni('orders-0', 'GET', '/patroni')`. Don't use /cluster: see patroni_api.py. */
 export async function patroni(pod: string, method: string, path: string, body?: object): Promise<any> {
   const script = `
-import base64, os, sys, urllib.request, urllib.error
+import base64, os, ssl, sys, urllib.request, urllib.error
 rotated = '/dev/shm/system-passwords/restapi-password'
 login = 'patroni:' + (open(rotated).read() if os.path.exists(rotated) else os.environ['PATRONI_RESTAPI_PASSWORD'])
 headers = {'authorization': 'Basic ' + base64.b64encode(login.encode()).decode()}
-request = urllib.request.Request('http://localhost:8008' + sys.argv[2], method=sys.argv[1], headers=headers, data=sys.argv[3].encode() or None)
+request = urllib.request.Request('https://localhost:8008' + sys.argv[2], method=sys.argv[1], headers=headers, data=sys.argv[3].encode() or None)
 try:
-  sys.stdout.write(urllib.request.urlopen(request, timeout=30).read().decode())
+  sys.stdout.write(urllib.request.urlopen(request, timeout=30, context=ssl._create_unverified_context()).read().decode())
 except urllib.error.HTTPError as error:
   sys.exit('%s %s: %s %s' % (sys.argv[1], sys.argv[2], error.code, error.read().decode()[:300]))`;
   const text = await exec(pod, ['python3', '-c', script, method, path, body ? JSON.stringify(body) : ''], { container: 'postgresql', seconds: 40 });
@@ -30,9 +30,11 @@ except urllib.error.HTTPError as error:
   }
 }
 
+/** Members of earlier releases have no TLS. */
+const STATUS = 'for scheme in https http; do curl -ksSf --max-time 30 $scheme://localhost:8008/patroni && exit; done; exit 1';
 /** Polled often, so it uses curl, which starts much faster than Python. */
 const statusOf = async (pod: string): Promise<any> =>
-  JSON.parse(await exec(pod, ['curl', '-sSf', '--max-time', '30', 'http://localhost:8008/patroni'], { container: 'postgresql', seconds: 40 }));
+  JSON.parse(await exec(pod, ['sh', '-c', STATUS], { container: 'postgresql', seconds: 40 }));
 
 /** The state that each member reports. */
 export const clusterView = (pods: KubeObject[]): Promise<Member[]> => Promise.all(pods.map(async ({ metadata: { name } }) => {

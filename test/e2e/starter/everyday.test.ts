@@ -82,7 +82,7 @@ describe('the everyday tasks', () => {
   });
 
   scenario('run the command of a job, and one that ignores its input', async () => {
-    expect(await project.type('bin/production run nightly')).toContain('night of disable\n');
+    expect(await project.type('bin/production run nightly')).toContain('night of verify-full\n');
     for (let i = 0; i < 6; i++) {
       expect(await project.attempt('set +o pipefail; yes | bin/production run web -- head -1'))
         .toEqual({ code: 0, output: expect.stringMatching(/\ny\n$/) });

@@ -110,7 +110,7 @@ const OTHERS: Wrong[] = [
   ['an image as a string', engine({ image: untyped('mysql:9.7.4') }),
     'the image of MySQL must be made by MysqlImage.of() or MysqlImage.official(), got \'mysql:9.7.4\''],
   ['certificates as a string', engine({ tls: untyped('orders-tls') }),
-    'tls must be made by ServerTls.selfSigned() or ServerTls.fromSecret(), got \'orders-tls\''],
+    'tls must be made by ServerTls.generated() or ServerTls.fromSecret(), got \'orders-tls\''],
   ['a Secret name as a string', engine({ tls: ServerTls.fromSecret(untyped('orders-tls')) }),
     'tls: the Secret must be made by AppSecret.existing(\'orders-tls\', [\'tls.crt\', \'tls.key\', \'ca.crt\']), got \'orders-tls\''],
   ...KEYS.map((key): Wrong => [`a Secret of certificates without ${key}`, engine({ tls: ServerTls.fromSecret(AppSecret.existing('orders-tls', KEYS.filter((other) => other !== key))) }),

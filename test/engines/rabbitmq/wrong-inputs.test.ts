@@ -57,7 +57,7 @@ const MEMBERS: Row[] = [
     `the image is RabbitMQ ${RabbitmqVersion.V4_2.version}, and the version is '4.3.8': leave the image out, or give both the same version`],
   ['an image without a tag', engine({ image: RabbitmqImage.of({ image: 'rabbitmq' }) }), 'the image of RabbitMQ has no tag, got \'rabbitmq\': name a version or a digest'],
   ['self-signed certificates', engine({ tls: ServerTls.selfSigned() }),
-    'tls is ServerTls.selfSigned(), and RabbitMQ can\'t create certificates: use ServerTls.certManager() or fromSecret(), or leave it out'],
+    'tls is ServerTls.selfSigned(), and RabbitMQ can\'t create certificates: use ServerTls.generated(), certManager() or fromSecret(), or leave it out'],
   ['a certificate without its key', engine({ tls: ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt'])) }),
     'tls refers to the key \'tls.key\' of the Secret \'tls\', which has tls.crt: use one of these'],
   ['TLS between members without certificates', engine({ tlsBetweenMembers: true }), 'tlsBetweenMembers is true, but there is no certificate: set tls too'],

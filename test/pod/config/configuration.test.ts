@@ -1,7 +1,7 @@
 import { ApiObject, Chart, JsonPatch } from 'cdk8s';
 import { AppConfig, AppConfigProps, AppSecret, FileSource, PatternApp, PodField, RandomSecret, StatelessWebAppProps, Variable } from '../../../lib';
 import { objectOf, objectsOf } from '../../declared';
-import { HOME, aChart, aLenientChart, aDatabase, aWebApp } from '../../given';
+import { VERIFYING, HOME, aChart, aLenientChart, aDatabase, aWebApp } from '../../given';
 import { brokenReferences } from '../../../lib/replicated/references';
 
 const FILES = 'test/pod/config/files';
@@ -45,7 +45,7 @@ describe('variables that aren\'t plain text', () => {
     const app = aWebApp(chart, { env: { DSN: 'postgres://$(PGUSER):$(PGPASSWORD)@$(PGHOST)/orders?sslmode=disable' } });
     app.connectTo(aDatabase(chart), { env: { PGUSER: 'username', PGPASSWORD: 'password', PGHOST: 'host' } });
     const names = objectOf(chart, 'Deployment', 'api').spec.template.spec.containers[0].env.map(({ name }: any) => name);
-    expect(names).toEqual(['PGUSER', 'PGPASSWORD', 'PGHOST', 'DSN', 'SERVICE_BINDING_ROOT', 'HOME']);
+    expect(names).toEqual([...VERIFYING, 'PGUSER', 'PGPASSWORD', 'PGHOST', 'DSN', 'SERVICE_BINDING_ROOT', 'HOME']);
   });
 });
 

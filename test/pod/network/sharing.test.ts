@@ -19,8 +19,8 @@ const readable = (chart: Chart) => objectOf(chart, 'Role', GRANT).rules
 
 describe('the owner of a shared connection', () => {
   test.each<[string, number, string[], (chart: Chart) => Connection]>([
-    ['primary', 5432, ['user-reports'], (chart) => aDatabase(chart, { databases }).user('reports')],
-    ['pooler', 5432, ['user-reports'], (chart) => aDatabase(chart, { databases, pooler: {} }).pooledUser('reports')],
+    ['primary', 5432, ['user-reports', 'generated-ca'], (chart) => aDatabase(chart, { databases }).user('reports')],
+    ['pooler', 5432, ['user-reports', 'generated-ca'], (chart) => aDatabase(chart, { databases, pooler: {} }).pooledUser('reports')],
     ['rw', 5432, ['app'], (chart) => anOperatorDatabase(chart).endpoint],
     ['primary', 6379, ['account-orders'], (chart) => aKeyValueStore(chart, {}, 'orders').endpoint],
     ['client', 5672, ['account-orders'], (chart) =>
@@ -65,15 +65,15 @@ describe('the owner of a shared connection', () => {
     expect(/which also has ([\w-]+)/.exec(warningsOf(() => objectsOf(chart)).join())?.[1]).toBe(key);
   });
 
-  test('never shows the Secret with its private key, and requires the CA of the client', () => {
+  test('never shows the Secret with its private key, and requires the CA of a client with a fixed template', () => {
     const chart = aTeam();
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('ca') });
     aDatabase(chart, { engine }).endpoint.allowClient('reports', 'sales');
 
-    expect(readable(chart)).toEqual([`get ${GRANT}`, 'get orders-db-orders']);
+    expect(readable(chart)).toEqual([`get ${GRANT}`, 'get orders-db-orders', 'get orders-generated-ca']);
     expect(offerOf(chart).needsCa).toBe(true);
     expect(offerOf(chart).templates.uri).toContain('sslmode=verify-full&sslrootcert=/bindings/*/ca.crt');
-    expect(JSON.stringify(offerOf(chart))).not.toContain('server-tls');
+    expect(JSON.stringify(offerOf(chart))).not.toContain('"orders-server-tls"');
   });
 
   test.each<[string, (connection: Connection) => void]>([
@@ -98,7 +98,8 @@ describe('a client in another namespace', () => {
     expect(containers[0].volumeMounts).toContainEqual({ ...mount, readOnly: true });
     expect(objectOf(chart, 'NetworkPolicy', 'reports').spec.egress)
       .toContainEqual({ to: [peer('orders', 'shop')], ports: [{ protocol: 'TCP' }] });
-    expect(objectsOf(chart).filter(({ kind }) => kind === 'Role')).toEqual([]);
+    expect(objectsOf(chart).filter(({ kind }) => kind === 'Role').flatMap(({ rules }) => rules).map((rule) => rule.resourceNames))
+      .toEqual([['reports-binding-orders.tools'], ['reports-binding-orders']]);
   });
 
   test('of the same App gets both lines as an error, unless it needs only the network', () => {

@@ -24,8 +24,9 @@ describe('a client of CloudNativePG', () => {
     ['orders-owner-audit', { databases }, (orders) => orders.database('audit')],
     ['orders-role-reader', { databases }, (orders) => orders.user('reader')],
   ])('gets the files of a ReplicatedDatabase, from the Secret %s', (secret, props, select) => {
-    // the operator's servers always have TLS
-    const own = JSON.stringify(bindingFiles(aDatabase(aChart(), props), select)).replace(/"disable"/g, '"require"');
+    // clients don't get the operator's CA
+    const files = Object.entries(bindingFiles(aDatabase(aChart(), props), select)).filter(([path]) => !/ca(-file|\.crt)$/.test(path));
+    const own = JSON.stringify(Object.fromEntries(files)).replace(/"orders-generated-ca"/g, '"require"');
     expect(bindingFiles(anOperatorDatabase(aChart(), props), select)).toEqual(JSON.parse(own.replace(/-primary/g, '-rw').replace(/orders-(db|user)-\w+/g, secret)));
   });
 

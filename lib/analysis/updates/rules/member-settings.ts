@@ -13,11 +13,10 @@ export function* memberSettings({ type, before, after }: Change): Iterable<Findi
   }
   const [old, next] = [before, after].map(({ spec }) => spec.template?.spec ?? {});
   const product = after.metadata.labels['app.kubernetes.io/name'];
-  if (product === 'postgresql' && hasCertificate(old) !== hasCertificate(next)) {
-    const [change, clients] = hasCertificate(next) ? ['added', 'without TLS'] : ['removed', 'that require TLS'];
-    yield finding('tls-changed', after, `tls is ${change}, so clients ${clients} are locked out`, {
+  if (product === 'postgresql' && !hasCertificate(old) && hasCertificate(next)) {
+    yield finding('tls-changed', after, 'tls is added, so clients without TLS are locked out', {
       severity: 'warning',
-      solution: 'first give all clients sslmode=prefer, or follow the steps for their driver in docs/how-to/tls.md',
+      solution: 'first restart or correct the clients that inspect finds in plain text (docs/how-to/tls.md)',
     });
   }
   if (product === 'rabbitmq' && before.spec.replicas > 1 && hasErlangTls(old) !== hasErlangTls(next)) {

@@ -1,1 +1,1 @@
-"""Generated Secrets."""
+"""Generated Secrets and certificates."""

@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import socket
 import socketserver
+import ssl
 import threading
 from typing import Callable, Tuple
 
@@ -26,6 +27,12 @@ class Server(socketserver.ThreadingTCPServer):
         if self.address_family == socket.AF_INET6:
             self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         super().server_bind()
+
+    def encrypt(self, folder: str) -> None:
+        """Serves HTTPS with the certificate in a folder. Each handshake takes place in the thread of its request."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(folder + '/tls.crt', folder + '/tls.key')
+        self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
 
     def start(self, poll_seconds: float = 0.5) -> 'Server':
         threading.Thread(target=self.serve_forever, args=(poll_seconds,), daemon=True).start()

@@ -1,4 +1,5 @@
 """Completes a binding in an init container of its client. The argument is a JSON file with the settings.
+The last such container of a pod may get a second one: the file for the CAs of all bindings (server_trust.py).
 
 It fetches a binding that another namespace shares, fills the password into URIs, and writes the results to the Secret
 from which the variables of the other containers are read.
@@ -10,11 +11,12 @@ import re
 import sys
 import urllib.error
 from pathlib import Path
-from typing import Callable, Dict
+from typing import Callable, Dict, Optional
 from urllib.parse import quote
 
 from ..common import kube_api, logger
 from ..common.retries import retry
+from . import server_trust
 
 Entries = Dict[str, bytes]
 
@@ -53,19 +55,23 @@ def fetch(settings: dict, own: Entries, namespace: str, call: Callable) -> Entri
     """Returns the owner's entries. The client's own take precedence."""
     owner = settings['sharedBy']
     offer = read_offer(owner, namespace, call)
-    if offer['needsCa'] and CA not in own:
+    # the CAs that the owner's controller publishes
+    published = [offer['authority']] if settings.get('verifies') and 'authority' in offer else []
+    if offer['needsCa'] and not published and CA not in own:
         raise ValueError('clients verify the certificate of %r: pass its CA to Connection.shared()' % owner['name'])
     texts, templates = ({name: text.replace(ANY_FOLDER, settings['folder']) for name, text in offer[part].items()}
                         for part in ('entries', 'templates'))
-    if CA in own:
+    if published or CA in own:
         texts['ca-file'] = os.path.join(settings['folder'], CA)
     entries = {name: text.encode() for name, text in texts.items()}
-    for secret in offer['secrets']:
+    for secret in offer['secrets'] + published:
         data = call('GET', '/api/v1/namespaces/%s/secrets/%s' % (owner['namespace'], secret['name'])).get('data') or {}
         for name, key in secret['keys'].items():
             if key not in data:
                 raise OSError('the Secret %s/%s has no key %s' % (owner['namespace'], secret['name'], key))
             entries[name] = base64.b64decode(data[key])
+    if published and entries.get('sslmode') == b'require' and b'?' not in entries.get('jdbc', b'?'):
+        entries['jdbc'] += b'?sslmode=verify-ca&sslrootcert=' + entries['ca-file']
     entries.update(own)
     return {**filled(templates, entries), **entries}
 
@@ -95,7 +101,7 @@ def write_secret(settings: dict, entries: Entries, namespace: str, call: Callabl
     call('PATCH', path, secret, 'application/apply-patch+yaml')
 
 
-def complete(settings: dict, namespace: str, call: Callable = kube_api.call) -> None:
+def complete(settings: dict, namespace: str, call: Callable = kube_api.call, bundle: Optional[str] = None) -> None:
     own = read_folder(settings['source'])
     if 'sharedBy' in settings:
         entries = fetch(settings, own, namespace, call)
@@ -105,14 +111,17 @@ def complete(settings: dict, namespace: str, call: Callable = kube_api.call) -> 
             entries['sslrootcert'] = entries['ca-file']
     else:
         entries = filled(settings['templates'], own)
-    if settings['variables']:
+    if bundle:
+        entries.update({name: value.encode() for name, value in server_trust.variables(Path(bundle)).items()})
+    if settings['variables'] or bundle:
         write_secret(settings, entries, namespace, call)
 
 
 def main() -> None:
     settings = json.loads(Path(sys.argv[1]).read_text())
+    bundle = sys.argv[2] if len(sys.argv) > 2 else None
     try:
-        retry(lambda: complete(settings, kube_api.read('namespace')), attempts=ATTEMPTS)
+        retry(lambda: complete(settings, kube_api.read('namespace'), bundle=bundle), attempts=ATTEMPTS)
     except (OSError, ValueError) as error:
         logger.error(str(error))
         sys.exit(1)

@@ -5,10 +5,14 @@ that is about to acquire the leader lock may take it from a member that has just
 the same code). GET /patroni doesn't read the store.
 """
 import os
+import ssl
+import urllib.error
 
-from ..common import http_client
+from ..common import authority, http_client
 
 PORT = 8008
+# The generated certificate, which the API presents whatever `tls` is (generated-certificate.ts).
+CERTIFICATES = '/etc/generated-tls'
 
 
 def login():
@@ -20,7 +24,25 @@ def login():
 
 def call(host, method, path, body=None, timeout=3):
     """A member's response, parsed if it is JSON. Raises OSError without one, and urllib.error.HTTPError with the reason for a rejected request."""
-    return http_client.request(method, 'http://%s:%d%s' % (host, PORT, path), body, headers=login(), timeout=timeout)
+    address = '%s:%d%s' % (host, PORT, path)
+    try:
+        return http_client.request(method, 'https://' + address, body, headers=login(), timeout=timeout, context=context_for(host))
+    except urllib.error.URLError as error:
+        # a member that has started without the certificate answers the handshake in plain text
+        if not (isinstance(error.reason, ssl.SSLError) and authority.mode() == authority.UNVERIFIED):
+            raise
+    return http_client.request(method, 'http://' + address, body, headers=login(), timeout=timeout)
+
+
+def context_for(host: str) -> ssl.SSLContext:
+    """Verifies the CA alone, because members reach each other by IP address. The loopback interface needs no proof."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    if host == 'localhost':
+        context.verify_mode = ssl.CERT_NONE
+    else:
+        context.load_verify_locations(authority.path_of(authority.BUNDLE))
+    return context
 
 
 def wake(timeout: float = 3) -> None:

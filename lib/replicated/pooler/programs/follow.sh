@@ -24,7 +24,8 @@ select from pg_sleep($SWITCHOVER_SECONDS);"
 primary='' paused_at='' reported=''
 
 query() {
-  PGPASSWORD=$(< "$password") PGCONNECT_TIMEOUT=$LOGIN_SECONDS exec psql --no-psqlrc --no-password --no-align --tuples-only "$@" "$CONNECTION"
+  PGSSLMODE=${PGSSLMODE:-$(< /etc/authority/verification)} PGPASSWORD=$(< "$password") PGCONNECT_TIMEOUT=$LOGIN_SECONDS \
+    exec psql --no-psqlrc --no-password --no-align --tuples-only "$@" "$CONNECTION"
 }
 
 # Prints a line for each login to a primary. An attempt that reaches the old primary can hang, so the next one waits

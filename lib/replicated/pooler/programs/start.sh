@@ -9,20 +9,21 @@ for program in pgbouncer psql; do
   $program --version > /dev/null || { echo "the image has no working $program: set pooler.image to one that has it" | tee /dev/termination-log; exit 1; }
 done
 
-write_users() {
+write_settings() {
   local value
   value=$(< "$password")
   printf '"_pooler" "%s"\n' "${value//\"/\"\"}" > /dev/shm/users
+  echo "server_tls_sslmode = $(< /etc/authority/verification)" > /dev/shm/verification.ini
 }
 
 # The kubelet replaces these links after it has written the new files.
-versions() { readlink /etc/pooler-credentials/..data /etc/member-tls/..data; }
+versions() { readlink /etc/{pooler-credentials,member-tls,generated-tls,authority}/..data; }
 
 umask 077
 # containerd's soft limit is 1024, and each client needs a file descriptor
 ulimit -n "$(ulimit -Hn)"
 loaded=$(versions)
-write_users
+write_settings
 pgbouncer "$here/pgbouncer.ini" &
 pgbouncer=$!
 bash "$here/follow.sh" $pgbouncer "$password" &
@@ -38,7 +39,7 @@ while kill -0 $pgbouncer && kill -0 $follower; do
   mounted=$(versions)
   if [ "$mounted" != "$loaded" ]; then
     loaded=$mounted
-    write_users
+    write_settings
     kill -HUP $pgbouncer
   fi
 done

@@ -22,6 +22,8 @@ class Pods:
         self.namespace = namespace
         self.core = '/api/v1/namespaces/' + namespace
         self.statefulset: dict = {}
+        # the manifests of the pods
+        self.found: List[dict] = []
         self.uids: Dict[str, Tuple[str, str]] = {}
         # when the last known pod of each member was created
         self.created: Dict[str, str] = {}
@@ -32,7 +34,7 @@ class Pods:
         self.statefulset = statefulset = self.get_statefulset(want['name'])
         status, labels = statefulset['status'], statefulset['spec']['selector']['matchLabels']
         selector = urllib.parse.quote(','.join('%s=%s' % label for label in labels.items()))
-        found = kube_api.call('GET', '%s/pods?labelSelector=%s' % (self.core, selector))['items']
+        self.found = found = kube_api.call('GET', '%s/pods?labelSelector=%s' % (self.core, selector))['items']
         self.created.update({pod['metadata']['name']: pod['metadata'].get('creationTimestamp', '') for pod in found})
         pods = self.with_claims({pod['metadata']['name']: pod_state(pod, self.required_revision(pod)) for pod in found})
         return cast(Workload, {

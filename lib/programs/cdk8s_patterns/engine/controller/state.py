@@ -49,6 +49,8 @@ class WantOptions(TypedDict, total=False):
     volumeAttributes: str
     volumeExpansion: dict
     backupStatus: dict
+    # the Secrets and DNS names of a generated certificate
+    certificate: dict
     # the databases that an import creates
     imported: List[str]
     cutOver: bool

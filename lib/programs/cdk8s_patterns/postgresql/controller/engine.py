@@ -8,6 +8,7 @@ import os
 import time
 from typing import Any, Optional, cast
 
+from ...common import authority
 from ...common.log_once import LogOnce
 from ...engine.controller import declaration
 from ...engine.controller.pods import claimed
@@ -194,7 +195,7 @@ class Engine(Decisions):
 
     def damage(self, name: str) -> Optional[str]:
         return damage.damage(self.want['psql'], host=self.hosts()[name], user='postgres', dbname='postgres',
-                             password=os.environ.get('PATRONI_SUPERUSER_PASSWORD', ''))
+                             password=os.environ.get('PATRONI_SUPERUSER_PASSWORD', ''), **authority.libpq_parameters())
 
     def blocking_marker(self) -> Optional[Marker]:
         """Returns the bootstrap marker if all members were empty and stopped in two checks, so that it only blocks them. Otherwise None."""

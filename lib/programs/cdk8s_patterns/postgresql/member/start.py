@@ -46,6 +46,7 @@ from .pending_bootstrap import PendingBootstrap
 from .pipe_hook import PipeHook
 from .pruning import Protection, annotations_at
 from .server_exit import ServerExit
+from .verification import Verification
 from .wal_limit import WalLimit
 
 DYNAMIC_CONFIG = 'patroni.dynamic.json'
@@ -186,6 +187,7 @@ def run_patroni(programs: str, folder: str, upgrade: Any = None, keeper: Any = N
     me = os.environ['PATRONI_NAME']
     tasks.append(service_label.ServiceLabel(store.namespace, me, lambda: step_down(me, programs, folder)).poll)
     tasks.append(WalLimit(store.namespace, os.environ['PATRONI_NAME'], folder, sql).poll)
+    tasks.append(Verification().poll)
     tasks.append(LostSessions(sql).poll)
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
     tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)

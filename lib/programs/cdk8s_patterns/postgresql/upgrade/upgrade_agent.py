@@ -52,7 +52,9 @@ class Agent:
     def hold(self) -> str:
         """Runs the steps until Patroni may start, and returns the directory of its programs."""
         # in Patroni's place, for the kubelet and the replicas
-        probes = Server(patroni_api.PORT, lambda path: (200 if path == '/liveness' else 503, '')).start(0.05)
+        probes = Server(patroni_api.PORT, lambda path: (200 if path == '/liveness' else 503, ''))
+        probes.encrypt(patroni_api.CERTIFICATES)
+        probes.start(0.05)
         while not self.step():
             signals.pause(OFFLINE_SECONDS)
         probes.shutdown()

@@ -71,7 +71,7 @@ def await_stanza(program: str, primary: str, repository: Repository) -> None:
 @contextlib.contextmanager
 def exclusive(program: str, primary: str) -> Iterator[None]:
     """Waits for the Jobs of other schedules. The lock ends with the session, also if this pod is killed or its node is lost."""
-    environment = dict(os.environ, PGPASSWORD=os.environ['PATRONI_SUPERUSER_PASSWORD'], PGOPTIONS='-c lock_timeout=0 -c tcp_keepalives_idle=60')
+    environment = dict(psql.environment(), PGOPTIONS='-c lock_timeout=0 -c tcp_keepalives_idle=60')
     with subprocess.Popen([program, '-XAtqw', '-v', 'ON_ERROR_STOP=1', connection(primary)], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           text=True, env=environment) as session:
         print('select pg_advisory_lock(%d);' % LOCK, file=session.stdin, flush=True)

@@ -1,0 +1,159 @@
+import { Size } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
+import type { Construct } from 'constructs';
+import { posix } from 'path';
+import { sizeQuantity } from '../core';
+import { ContainerKind, resolveResources } from '../pod';
+import {
+  BindingContent, BindingOfClient, ResolvedTarget, SERVICE_BINDING_ROOT, VERIFICATION, bindingName, mountedCaFile,
+} from '../pod/network';
+import type { BoundPod } from './connector';
+import { pythonOf } from './tools-image';
+
+/** Its request is its limit, which keeps the QoS class of the pod. */
+const TOOL: ContainerKind = { kind: 'tools', cpu: '100m', cpuLimit: '100m', memory: Size.mebibytes(64) };
+/** The name of the volume with the CAs of all servers, and of the init container that joins them. */
+const JOINED = 'server-cas';
+/** Also in server_trust.py. The name of a Secret has no underscore. */
+const BUNDLE = mountedCaFile('_all');
+const CA_ROOT = posix.dirname(posix.dirname(BUNDLE));
+const JOIN = [
+  'import pathlib, sys',
+  'bundle, *files = map(pathlib.Path, sys.argv[1:])',
+  'bundle.write_text("\\n".join(file.read_text() for file in files))',
+].join('\n');
+/** The ports of PostgreSQL and PgBouncer. */
+const POSTGRESQL_PORTS = [5432, 6432];
+const [MODE, OF_LIBPQ, OF_NODE] = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS'];
+
+/**
+ * Makes the drivers in a pod verify PostgreSQL. No query of a URI suits all of them, but three variables do. They apply
+ * to the whole process, so they depend on all its connections, and are added when the pod is rendered.
+ */
+export class ServerTrust {
+  /** The bindings with a mounted CA. */
+  private readonly mounted: BindingOfClient[] = [];
+  /** The bindings of other namespaces, whose type is only known when the pod starts. */
+  private readonly shared: BindingOfClient[] = [];
+  /** The databases by their JDBC URLs, if these have no query. */
+  private readonly withJdbc = new Map<string | undefined, BindingContent>();
+  private hasOtherPostgres = false;
+  private hasBundle = false;
+  private hasJoiner = false;
+
+  public constructor(private readonly owner: Construct, private readonly pod: BoundPod) {
+    pod.adjust((spec) => this.addTo(spec));
+  }
+
+  /** Records a destination. The variables would lock the pod out of a PostgreSQL with another CA, or without TLS. */
+  public addTarget({ facts, ports }: ResolvedTarget): void {
+    const isPostgres = facts?.entries.type === 'postgresql'
+      || ports.some(({ port }) => POSTGRESQL_PORTS.includes(port as number));
+    this.hasOtherPostgres ||= isPostgres && facts?.authority === undefined;
+  }
+
+  public addBinding(binding: BindingOfClient): void {
+    const { sharedBy, mountedCa, authority, entries: { jdbc } } = binding.facts;
+    if (authority !== undefined && /^jdbc:postgresql:[^?]*$/.test(jdbc)) {
+      this.withJdbc.set(jdbc, binding.facts);
+    }
+    if (sharedBy !== undefined) {
+      this.shared.push(binding);
+    } else if (mountedCa !== undefined && !this.mounted.some(({ facts }) => facts.mountedCa === mountedCa)) {
+      this.mounted.push(binding);
+    }
+    const joins = this.databases.length > 0 && this.mounted.length > 1;
+    if (!this.hasBundle && (joins || sharedBy !== undefined)) {
+      const emptyDir = { medium: 'Memory', sizeLimit: sizeQuantity(Size.mebibytes(1)) };
+      this.pod.addVolume({ name: JOINED, emptyDir }, { volume: JOINED, path: posix.dirname(BUNDLE), readOnly: true });
+      this.hasBundle = true;
+    }
+    if (!this.hasJoiner && joins) {
+      const resources = resolveResources(this.owner, undefined, TOOL, { prop: `resources of ${JOINED}` });
+      const [{ image }, command] = [pythonOf(this.owner), ['python3', '-c', JOIN, BUNDLE]];
+      this.pod.addHelper({ name: JOINED, role: 'first', sharesAll: false, image, command, resources });
+      this.hasJoiner = true;
+    }
+  }
+
+  private get databases(): BindingOfClient[] {
+    return this.mounted.filter(({ facts }) => facts.entries.type === 'postgresql' && facts.authority !== undefined);
+  }
+
+  private addTo(spec: k8s.PodSpec): k8s.PodSpec {
+    if (this.databases.length + this.shared.length === 0) {
+      return spec;
+    }
+    const isClient = ({ env }: k8s.Container): boolean => env?.some(({ name }) => name === 'SERVICE_BINDING_ROOT') ?? false;
+    const all = [...spec.initContainers ?? [], ...spec.containers];
+    const mounts = all.find(isClient)!.volumeMounts!
+      .filter(({ mountPath }) => [CA_ROOT, SERVICE_BINDING_ROOT].includes(posix.dirname(mountPath)))
+      .map((mount) => mount.name === JOINED ? { name: JOINED, mountPath: mount.mountPath } : mount);
+    // it runs after the other bindings are fetched
+    const fetcher = all.flatMap(({ name }) => this.shared.filter(({ folder }) => name === `bind-${folder}`)).at(-1);
+    const adjusted = (container: k8s.Container): k8s.Container[] => {
+      if (container.name === JOINED) {
+        return fetcher === undefined ? [this.joining(container, mounts)] : [];
+      }
+      if (fetcher !== undefined && container.name === `bind-${fetcher.folder}`) {
+        return [extended(container, mounts, [BUNDLE])];
+      }
+      return [isClient(container) ? { ...container, env: this.verifying(container.env!, fetcher) } : container];
+    };
+    const initContainers = spec.initContainers?.flatMap(adjusted);
+    return { ...spec, ...initContainers && { initContainers }, containers: spec.containers.flatMap(adjusted) };
+  }
+
+  /** One variable is for all databases, so the container starts when each has a certificate. */
+  private joining(container: k8s.Container, mounts: k8s.VolumeMount[]): k8s.Container {
+    const files = this.mounted.map(({ facts }) => mountedCaFile(facts.mountedCa!)).sort();
+    const secrets = this.databases.map(({ facts }) => facts.authority!.secret).sort();
+    const gates = secrets.length > 1 ? secrets.map((secret, i) => fromSecret(`${MODE}_${i}`, secret, MODE)) : [];
+    const own = mounts.filter(({ mountPath }) => mountPath.startsWith(CA_ROOT));
+    return { ...extended(container, own, files), ...gates.length > 0 && { env: [...container.env ?? [], ...gates] } };
+  }
+
+  /** Returns the variables of a container, with those that it doesn't set itself. */
+  private verifying(own: k8s.EnvVar[], fetcher?: BindingOfClient): k8s.EnvVar[] {
+    const first = this.databases.map(({ facts }) => facts).sort((a, b) => a.mountedCa! < b.mountedCa! ? -1 : 1)[0];
+    const file = this.hasBundle ? BUNDLE : mountedCaFile(first.mountedCa!);
+    const all = fetcher === undefined
+      ? [fromSecret(MODE, first.authority!.secret, MODE, true), ...[OF_LIBPQ, OF_NODE].map((name) => ({ name, value: file }))]
+      : [MODE, OF_LIBPQ, OF_NODE].map((name) => fromSecret(name, bindingName(fetcher), name, true));
+    const roots = own.filter(({ name }) => name === OF_LIBPQ || name === OF_NODE);
+    // the bundle has the CA of any other connection too
+    const isMounted = ({ value }: k8s.EnvVar): boolean => value?.startsWith(`${CA_ROOT}/`) ?? false;
+    const kept = own.map((one) => roots.includes(one) && isMounted(one) ? { name: one.name, value: file } : one);
+    const excluded = [
+      ...own.map(({ name }) => name),
+      ...this.hasOtherPostgres ? [MODE, OF_LIBPQ] : [],
+      ...roots.every(isMounted) ? [] : [MODE],
+    ];
+    return [...all.filter(({ name }) => !excluded.includes(name)), ...this.withVerifyingJdbc(kept)];
+  }
+
+  /** JDBC reads none of the three, so its URL gets a query, unless another variable adds one. */
+  private withVerifyingJdbc(env: k8s.EnvVar[]): k8s.EnvVar[] {
+    return env.flatMap((variable) => {
+      const { name, value } = variable;
+      const facts = this.withJdbc.get(value);
+      const isExtended = env.some((other) => other.value?.includes(`$(${name})?`));
+      if (facts === undefined || isExtended) {
+        return [variable];
+      }
+      const mode = `${name}_SSLMODE`;
+      const url = `${value}?sslmode=$(${mode})&sslrootcert=${mountedCaFile(facts.mountedCa!)}`;
+      return [fromSecret(mode, facts.authority!.secret, VERIFICATION), { name, value: url }];
+    });
+  }
+}
+
+function fromSecret(name: string, secret: string, key: string, optional?: true): k8s.EnvVar {
+  return { name, valueFrom: { secretKeyRef: { name: secret, key, ...optional && { optional } } } };
+}
+
+function extended(container: k8s.Container, mounts: k8s.VolumeMount[], args: string[]): k8s.Container {
+  const own = container.volumeMounts ?? [];
+  const added = mounts.filter(({ mountPath }) => !own.some((other) => other.mountPath === mountPath));
+  return { ...container, command: [...container.command!, ...args], volumeMounts: [...own, ...added] };
+}

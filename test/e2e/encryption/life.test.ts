@@ -1,0 +1,103 @@
+// @engines postgresql-18
+// @needs test/e2e/pooler/pgbouncer.image
+// @set-up deploy/set-up.ts
+import { apply, exec, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
+import { UPDATE_GAP } from '../helpers/time-budgets';
+import { Variant, install, plainSessions, secret, settled, sql, synth, writing } from './program';
+
+const WRITERS = 'app.kubernetes.io/component=worker';
+/** The line of the README of 0.6.0. */
+const EXPLICIT = { PGSSLMODE: 'sslmode' };
+
+/** Runs a change under load, checks that no acknowledged row is lost, and returns the longest pause of a writer. */
+async function longestPause(label: string, change: () => Promise<unknown>): Promise<number> {
+  const [started, lines] = [Date.now(), new Map<string, Set<string>>()];
+  let isDone = false;
+  const changed = change().then(settled).then(writing).finally(() => (isDone = true));
+  for (let isLast = false; !isLast; await sleep(2)) {
+    isLast = isDone;
+    for (const { metadata: { name, labels } } of await list('pods', WRITERS)) {
+      const writer = labels!['app.kubernetes.io/instance'];
+      const log = await kubectl(['logs', name, '-c', writer, '--since=30s']).catch(() => '');
+      lines.set(writer, new Set([...lines.get(writer) ?? [], ...log.split('\n')]));
+    }
+  }
+  await changed;
+  const stored = new Set((await sql('select id from marks')).split('\n'));
+  const pauses = [...lines].map(([writer, log]) => {
+    const successes = [...log].map((line) => line.split(' ')).filter(([time, result]) => result === 'ok' && +time > started);
+    expect(successes.filter(([, , id]) => !stored.has(id))).toEqual([]);
+    const times = [started, ...successes.map(([time]) => Number(time)).sort()];
+    const pause = Math.max(...times.slice(1).map((time, i) => time - times[i])) / 1000;
+    print('operations', `${label}: ${writer} wrote ${successes.length} rows, with a longest pause of ${pause} s`);
+    // a client that is locked out gets one of these
+    expect([...log].filter((line) => /SSL|certificate|pg_hba/.test(line))).toEqual([]);
+    return pause;
+  });
+  return Math.max(...pauses);
+}
+
+const update = (label: string, variant: Variant): Promise<number> => {
+  const manifests = synth(variant);
+  return longestPause(label, () => apply(manifests));
+};
+
+async function restartWriters(): Promise<void> {
+  await kubectl(['delete', 'pods', '-l', WRITERS]);
+  await settled();
+  await writing();
+}
+
+describe('a database of 0.6.0, which had no certificate', () => {
+  beforeAll(async () => {
+    await install({ isOld: true, env: EXPLICIT });
+    await writing();
+  });
+
+  scenario('gets one by a single apply that locks out no client, and new pods use it', async () => {
+    expect(await plainSessions()).toBeGreaterThan(0);
+
+    expect(await update('the update', { env: EXPLICIT })).toBeLessThan(UPDATE_GAP.budget);
+
+    await waitFor('the entries for clients', 60, async () => (await secret('orders-generated-ca')).PGSSLMODE);
+    await restartWriters();
+    await waitFor('encrypted sessions', 120, async () => await plainSessions() === 0);
+    const replica = ['psql', '-Atc', 'show primary_conninfo'];
+    await waitFor('verifying replicas', 150, async () =>
+      (await exec('service/orders-replicas', replica)).includes('sslmode=verify-ca'));
+  });
+
+  scenario('gets the same certificate back after its Secrets are deleted', async () => {
+    const names = ['orders-generated-tls', 'orders-generated-ca'];
+    const before = await Promise.all(names.map(secret));
+
+    await kubectl(['delete', 'secret', ...names]);
+
+    await waitFor('both Secrets', 30, () => find(`secret/${names[1]}`));
+    expect(await Promise.all(names.map(secret))).toEqual(before);
+  });
+
+  scenario('requires TLS with ServerTls.generated(), without an outage', async () => {
+    expect(await update('tls', { tls: 'lib.ServerTls.generated()' })).toBeLessThan(UPDATE_GAP.budget);
+
+    const plain = exec('service/orders-primary', ['psql', '-w', 'host=localhost user=orders sslmode=disable']);
+    await expect(plain).rejects.toThrow('no encryption');
+  });
+
+  scenario('gets a new certificate if the controller never saw the deleted one', async () => {
+    const before = await secret('orders-generated-tls');
+    await kubectl(['scale', 'deployment/orders-controller', '--replicas=0']);
+    await kubectl(['wait', '--for=delete', 'pod', '-l', 'app.kubernetes.io/component=controller']);
+    await kubectl(['delete', 'secret', 'orders-generated-tls']);
+
+    await kubectl(['scale', 'deployment/orders-controller', '--replicas=1']);
+
+    await waitFor('the Secret', 60, () => find('secret/orders-generated-tls'));
+    const { 'tls.crt': issued } = await secret('orders-generated-tls');
+    expect(issued).not.toBe(before['tls.crt']);
+    await waitFor('the new certificate', 180, async () =>
+      await sql('select pg_read_file(current_setting(\'ssl_cert_file\'))') === issued.trim());
+    await restartWriters();
+  });
+});

@@ -14,7 +14,7 @@ import { keepRendered } from './rendered';
 /** The last variable of the containers of apps. */
 export const HOME = { name: 'HOME', value: '/tmp' };
 /** The variables by which a client verifies PostgreSQL. */
-export const VERIFYING = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS'];
+export const VERIFYING = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS', 'PGSSL'];
 
 const HARMLESS_FOR_TEST_DATA: WarningId[] =
   ['password-hashes-readable', 'starts-empty', 'unencrypted-backup', 'unencrypted-connection'];

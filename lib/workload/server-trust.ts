@@ -25,9 +25,11 @@ const JOIN = [
 /** The ports of PostgreSQL and PgBouncer. */
 const POSTGRESQL_PORTS = [5432, 6432];
 const [MODE, OF_LIBPQ, OF_NODE] = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS'];
+/** postgres.js 3 reads only this name of the mode. */
+const MODE_ALIAS = 'PGSSL';
 
 /**
- * Makes the drivers in a pod verify PostgreSQL. No query of a URI suits all of them, but three variables do. They apply
+ * Makes the drivers in a pod verify PostgreSQL. No query of a URI suits all of them, but variables do. They apply
  * to the whole process, so they depend on all its connections, and are added when the pod is rendered.
  */
 export class ServerTrust {
@@ -129,10 +131,13 @@ export class ServerTrust {
       ...this.hasOtherPostgres ? [MODE, OF_LIBPQ] : [],
       ...roots.every(isMounted) ? [] : [MODE],
     ];
-    return [...all.filter(({ name }) => !excluded.includes(name)), ...this.withVerifyingJdbc(kept)];
+    const added = all.filter(({ name }) => !excluded.includes(name));
+    const alias = added.filter(({ name }) => name === MODE && !excluded.includes(MODE_ALIAS))
+      .map((mode) => ({ ...mode, name: MODE_ALIAS }));
+    return [...added, ...alias, ...this.withVerifyingJdbc(kept)];
   }
 
-  /** JDBC reads none of the three, so its URL gets a query, unless another variable adds one. */
+  /** JDBC reads none of these, so its URL gets a query, unless another variable adds one. */
   private withVerifyingJdbc(env: k8s.EnvVar[]): k8s.EnvVar[] {
     return env.flatMap((variable) => {
       const { name, value } = variable;

@@ -22,7 +22,7 @@ function variablesOf({ env }: any): Record<string, string> {
 }
 const variables = (chart: Chart) => variablesOf(podOf(chart).containers[0]);
 const verifying = (file: string, secret = 'orders-generated-ca') =>
-  ({ PGSSLMODE: `${secret}/PGSSLMODE`, PGSSLROOTCERT: file, NODE_EXTRA_CA_CERTS: file });
+  ({ PGSSLMODE: `${secret}/PGSSLMODE`, PGSSL: `${secret}/PGSSLMODE`, PGSSLROOTCERT: file, NODE_EXTRA_CA_CERTS: file });
 
 describe.each(Object.entries({
   'PostgreSQL by default': (chart: Chart) => aDatabase(chart, { pooler: {} }),
@@ -110,6 +110,7 @@ describe('an app that connects to PostgreSQL', () => {
 
   test.each([
     [{ PGSSLMODE: 'disable' }, { PGSSLROOTCERT: CA_FILE, NODE_EXTRA_CA_CERTS: CA_FILE }],
+    [{ PGSSL: 'require' }, { ...verifying(CA_FILE), PGSSL: 'require' }],
     [{ NODE_EXTRA_CA_CERTS: '/etc/company.crt' }, { PGSSLROOTCERT: CA_FILE }],
   ])('keeps its own %j', (env, added) => {
     const chart = aChart();
@@ -160,7 +161,10 @@ describe('an app that connects to PostgreSQL', () => {
       .forEach((server) => app.connectTo(server, { proxy: false }));
     const [first, last] = podOf(chart).initContainers;
 
-    expect(variables(chart)).toEqual(Object.fromEntries(Object.keys(verifying('')).map((name) => [name, `api-binding-jobs/${name}`])));
+    expect(variables(chart)).toEqual({
+      ...Object.fromEntries(Object.keys(verifying('')).map((name) => [name, `api-binding-jobs/${name}`])),
+      PGSSL: 'api-binding-jobs/PGSSLMODE',
+    });
     expect([first.command.at(-1), last.command.at(-1)]).toEqual(['/etc/binding/binding.json', BUNDLE]);
     expect(last.volumeMounts.map(({ mountPath }: any) => mountPath))
       .toEqual(expect.arrayContaining(['/bindings/stock', '/bindings/jobs', '/bindings/orders']));

@@ -20,7 +20,7 @@ export function n8n(chart: Chart): void {
     resources: { memory: Size.gibibytes(1) },
     env: {
       DB_TYPE: 'postgresdb', EXECUTIONS_MODE: 'queue', QUEUE_HEALTH_CHECK_ACTIVE: 'true', OFFLOAD_MANUAL_EXECUTIONS_TO_WORKERS: 'true',
-      N8N_WEBHOOK_URL: 'https://flows.example.com', N8N_PROXY_HOPS: '1',
+      N8N_WEBHOOK_URL: 'https://flows.example.com', N8N_PROXY_HOPS: '1', DB_POSTGRESDB_SSL_ENABLED: 'true',
     },
     variables: { N8N_ENCRYPTION_KEY: Variable.secret(keys.secret, 'encryption') },
     health: Health.http('/healthz/readiness', '/healthz'),

@@ -32,6 +32,7 @@ export class Authentik extends Chart {
       env: {
         AUTHENTIK_POSTGRESQL__HOST: '$(DB_HOST)', AUTHENTIK_POSTGRESQL__NAME: '$(DB_NAME)', AUTHENTIK_POSTGRESQL__USER: '$(DB_USER)',
         AUTHENTIK_POSTGRESQL__PASSWORD: 'file:///bindings/database/password',
+        ...!props.managed && { AUTHENTIK_POSTGRESQL__SSLMODE: 'verify-full' },
         AUTHENTIK_EMAIL__PASSWORD: 'file:///bindings/mail/password',
         AUTHENTIK_ERROR_REPORTING__ENABLED: 'false',
       },
@@ -81,8 +82,9 @@ export class Authentik extends Chart {
     }
 
     const database = this.database(props.managed);
+    const ca = !props.managed && { AUTHENTIK_POSTGRESQL__SSLROOTCERT: 'ca-file' };
     for (const one of [server, worker, migrate]) {
-      one.connectTo(database, { name: 'database', env: { DB_HOST: 'host', DB_NAME: 'database', DB_USER: 'username' } });
+      one.connectTo(database, { name: 'database', env: { DB_HOST: 'host', DB_NAME: 'database', DB_USER: 'username', ...ca } });
       one.connectTo(Connection.smtp({ name: 'mail', host: 'mail.example.com', cidrs: ['203.0.113.25/32'], secret: mail }), { env: { AUTHENTIK_EMAIL__HOST: 'host' } });
     }
     for (const one of [server, worker]) {

@@ -58,7 +58,8 @@ export class Grafana extends Chart {
         engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }), storage: { size: Size.gibibytes(10) }, databases: [{ name: 'grafana' }],
       });
       app.connectTo(database.database('grafana'), {
-        name: 'database', env: { GF_DATABASE_HOST: 'host', GF_DATABASE_NAME: 'database', GF_DATABASE_USER: 'username' },
+        name: 'database',
+        env: { GF_DATABASE_HOST: 'host', GF_DATABASE_NAME: 'database', GF_DATABASE_USER: 'username', GF_DATABASE_CA_CERT_PATH: 'ca-file' },
       });
     }
     app.connectTo(Connection.smtp({ host: 'mail.example.com', cidrs: ['203.0.113.25/32'], secret: AppSecret.existing('mail', ['username', 'password']) }), {
@@ -73,6 +74,7 @@ export class Grafana extends Chart {
     return {
       env: {
         GF_DATABASE_TYPE: 'postgres',
+        GF_DATABASE_SSL_MODE: 'verify-full',
         GF_DATABASE_PASSWORD: '$__file{/bindings/database/password}',
         GF_UNIFIED_ALERTING_HA_LISTEN_ADDRESS: '$(POD_IP):9094',
         GF_UNIFIED_ALERTING_HA_PEERS: 'grafana-pods:9094',

@@ -52,7 +52,7 @@ export class Immich extends Chart {
       port: 2283,
       ports: [Port.http('metrics', 8081)],
       health: Health.single('/api/server/ping'),
-      env: { IMMICH_CONFIG_FILE: CONFIG, IMMICH_TELEMETRY_INCLUDE: 'all', DB_VECTOR_EXTENSION: 'pgvector' },
+      env: { IMMICH_CONFIG_FILE: CONFIG, IMMICH_TELEMETRY_INCLUDE: 'all', DB_VECTOR_EXTENSION: 'pgvector', DB_SSL_MODE: 'verify-full' },
       files: { [CONFIG]: FileSource.text('storageTemplate:\n  enabled: true\n  template: "{{y}}/{{MM}}/{{filename}}"\n') },
       volumes: { '/data': Volume.existingClaim('library', true) },
       resources: { cpu: '500m', cpuLimit: '4', memory: Size.gibibytes(3) },

@@ -8,7 +8,7 @@ import {
 
 const HOST = 'login.example.com';
 const CONSOLE = 'console.login.example.com';
-const DATABASE = { KC_DB_URL_HOST: 'host', KC_DB_URL_PORT: 'port', KC_DB_URL_DATABASE: 'database', KC_DB_USERNAME: 'username', KC_DB_PASSWORD: 'password' };
+const DATABASE = { KC_DB_URL: 'jdbc', KC_DB_USERNAME: 'username', KC_DB_PASSWORD: 'password' };
 /** Traefik keeps a login on one pod, and uses TLS to the pods. The ServersTransport in its configuration has their CA and server name. */
 const TRAEFIK = {
   'traefik.ingress.kubernetes.io/service.serversscheme': 'https',

@@ -77,7 +77,7 @@ export class Mattermost extends Chart {
   private alone(plugins: Volume): Partial<StatelessWebAppProps> {
     const folder = new PersistentFolder(this, 'mattermost-data', { size: Size.gibibytes(100) });
     return {
-      env: { MM_SQLSETTINGS_DATASOURCE: `${DATA_SOURCE}?sslmode=disable&connect_timeout=10` },
+      env: { MM_SQLSETTINGS_DATASOURCE: `${DATA_SOURCE}?connect_timeout=10` },
       replicas: 1,
       rollout: Rollout.recreate(),
       volumes: { '/mattermost/data': Volume.claim(folder, 'data'), [PLUGINS]: plugins, '/mattermost/logs': Volume.scratch(Size.mebibytes(256)) },

@@ -47,7 +47,7 @@ export class Netbox extends Chart {
     // shared by the server, the worker and the jobs
     const settings = new AppConfig(this, 'settings', {
       env: {
-        ALLOWED_HOSTS: HOST, DB_SSLMODE: props.managed ? 'require' : 'prefer', SKIP_SUPERUSER: 'true', METRICS_ENABLED: 'true',
+        ALLOWED_HOSTS: HOST, DB_SSLMODE: props.managed ? 'require' : 'verify-full', SKIP_SUPERUSER: 'true', METRICS_ENABLED: 'true',
       },
       variables: { EMAIL_USERNAME: Variable.secret(mail, 'username'), POD_IP: Variable.podField(PodField.IP) },
       files: {

@@ -6,6 +6,7 @@ import { print, scenario, scenarioIf } from '../helpers/scenario';
 import { Browser } from './browser';
 import { Deployed, deploy, waitForStatus } from './deploy';
 import { outageWithout } from './lost-nodes';
+import { expectEncryptedSessions } from './sessions';
 
 const PRIMARIES = 'role=primary';
 const DATABASE_PRIMARY = `${PRIMARIES},app.kubernetes.io/instance=database`;
@@ -76,6 +77,7 @@ export function keepsItsData(application: Application): void {
     await application.signIn?.(browser);
     const before = await store();
     await find(before);
+    await expectEncryptedSessions(await primary(), () => find(before));
     print(0, `${name} has stored ${before.paths.join(' and ')}, with the primaries ${names(await list('pods', PRIMARIES))}`);
 
     const primaries = await lose(PRIMARIES);

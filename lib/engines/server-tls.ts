@@ -86,6 +86,15 @@ export class ServerTls {
   }
 
   /**
+   * The name of the Secret, unless the controller generates it.
+   *
+   * @internal
+   */
+  public get _declared(): string | undefined {
+    return this._isGenerated ? undefined : this.secret?.name;
+  }
+
+  /**
    * Returns the certificates of the cluster with this name. If they have to be issued, it records the request in `scope`.
    *
    * @internal

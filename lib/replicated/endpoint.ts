@@ -125,7 +125,9 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const { withoutAffinity, isCache } = server;
   const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity, isCache };
   const uri = login && !withoutUri ? server.verifyingClientUri ?? server.clientUri : undefined;
-  const authority = GENERATED_CERTIFICATE.get(scope)?.authority;
+  const { authority, declared } = GENERATED_CERTIFICATE.get(scope) ?? {};
+  // a fixed template can't get a CA that arrives without a change of props
+  const isOptedIn = sslmode === undefined && declared === undefined;
   const served = server.refersToMembers ? undefined : server.servedPort;
   return Connection._toPods({
     scope,
@@ -159,8 +161,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       },
       secret: login && { name: login.secretName, generated: login.generated, withoutUri, uriKey },
       caSecret: clientCa?.name,
-      // a fixed template can't get PostgreSQL's CA, which arrives without a change of props
-      mountedCa: REQUESTED_CERTIFICATE.get(scope)?.name ?? (sslmode === undefined ? authority?.secret : undefined),
+      mountedCa: REQUESTED_CERTIFICATE.get(scope)?.name ?? (isOptedIn ? authority?.secret : undefined),
       authority,
     },
   });

@@ -1,4 +1,5 @@
 import { findingsOf } from '../../lib/cli/commands/inspect/findings';
+import { plainClientsIn } from '../../lib/cli/commands/inspect/pooler-clients';
 import { POSTGRESQL } from '../../lib/cli/commands/inspect/postgresql';
 import { inspectionOf, reportOf } from '../../lib/cli/commands/inspect/report';
 
@@ -23,6 +24,16 @@ describe('the report of inspect', () => {
   test('has two lines for an idle database', () => {
     expect(report({ connections: [{ user: 'shop', address: '10.0.0.1', count: 3 }], limit: [{ connections: 97 }] }))
       .toBe('No problem found.\nConnections: 3 of 97: web 3');
+  });
+
+  test('names each client in plain text once, also behind the pooler', () => {
+    const clients = [
+      'type|user|addr|tls', 'C|shop|10.0.0.1|', 'C|shop|10.0.0.2|TLSv1.3/TLS_AES_256_GCM_SHA384', 'C|pgbouncer|unix|',
+      'C|(nouser)|10.0.0.3|', 'C|audit|10.0.0.4|', '(5 rows)', '',
+    ];
+
+    expect(report({ plain: [{ user: 'shop', address: '10.0.0.1' }, ...plainClientsIn(clients.join('\n'))] }))
+      .toMatch(/^Sessions are in plain text: audit from 10.0.0.4, shop from web.\n/);
   });
 
   test('names the session at the head of a queue, which waits for no other', () => {

@@ -158,7 +158,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
     const processMemory = this.props.processMemoryLimit ?? defaultProcessMemory(cluster.memory, { ...config.derived, ...config.declared });
     const passwords = cluster.passwords(PASSWORDS);
     const { tls } = this.props;
-    const generated = new GeneratedCertificate(scope, cluster.name, tls?._isGenerated ? undefined : tls?.secret!.name);
+    const generated = new GeneratedCertificate(scope, cluster.name, tls?._declared);
     const spec = withBackups(cluster, { programs: folder, passwords, files: generated.authorityFiles }, {
       image,
       user,

@@ -5,6 +5,7 @@ import { AppSecret, FileSource, Variable, entryPoints } from '../../pod/config';
 import { HelperContainer, Volume } from '../../pod';
 import { CONFIG_PATH, DATA_PATH, PATH, distribution } from './config';
 import type { RabbitmqImage } from './image';
+import { MANAGEMENT_TLS } from './management-ui';
 import { enabledPlugins } from './plugins';
 import { ADMINISTRATOR } from './system-users';
 
@@ -14,6 +15,8 @@ interface MemberProps {
   readonly plugins: string[];
   /** The system Secret. */
   readonly secret: AppSecret;
+  /** The mount of the CAs, if the members have TLS. */
+  readonly authority?: { [path: string]: FileSource };
 }
 
 /** Enough for definitions and empty queues. */
@@ -28,16 +31,17 @@ export function backupSpec(cluster: ClusterFacts, member: MemberProps): BackupSp
     namedBackups: true,
     listing: true,
     controllerUsesStore: true,
-    backupJob: job('backup', member.secret),
-    drillJob: { ...job('drill', member.secret), user: member.image.user, sidecars: [scratchServer(cluster, member)] },
+    backupJob: job('backup', member),
+    drillJob: { ...job('drill', member), user: member.image.user, sidecars: [scratchServer(cluster, member)] },
   };
 }
 
-function job(task: string, secret: AppSecret): BackupJobSpec {
+function job(task: string, { secret, authority }: MemberProps): BackupJobSpec {
   return {
     command: ['python3', '/etc/backup-job/jobs.py', task],
     programs: entryPoints('rabbitmq/backup', 'jobs'),
     ports: ['management'],
+    ...authority && { ports: ['management', 'management-tls'], env: MANAGEMENT_TLS, files: authority },
     variables: { ADMINISTRATOR_PASSWORD: Variable.secret(secret, ADMINISTRATOR) },
   };
 }

@@ -2,6 +2,7 @@ import { ControllerSpec } from '..';
 import { entryPoints, optionalModules } from '../../pod/config';
 import type { AccessConfig } from './definitions/access';
 import type { DefinitionRef } from './definitions/removal';
+import { MANAGEMENT_TLS } from './management-ui';
 
 /** The desired state that the controller reconciles. */
 export interface ControllerConfig {
@@ -17,7 +18,7 @@ export interface ControllerConfig {
 }
 
 /** Returns the controller that manages definitions and accounts, and removes members one after the other. */
-export function controllerSpec(config: ControllerConfig): ControllerSpec {
+export function controllerSpec(config: ControllerConfig, hasTls: boolean): ControllerSpec {
   return {
     recallsMembers: true,
     programs: {
@@ -25,6 +26,7 @@ export function controllerSpec(config: ControllerConfig): ControllerSpec {
       ...config.usesBackups && optionalModules('rabbitmq/backup', 'restore'),
     },
     config: { ...config },
+    env: hasTls ? MANAGEMENT_TLS : undefined,
     passwords: { ADMINISTRATOR_PASSWORD: 'administrator' },
   };
 }

@@ -1,7 +1,8 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
+  BuiltInEngine, ClusterFacts, Durability, EngineSpec, GeneratedCertificate, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames,
+  checkServerTls,
   checkedInterpreter,
   AccountReach,
 } from '..';
@@ -161,7 +162,9 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     const { options: { image }, user } = this.image;
     const secret = cluster.passwords([ADMINISTRATOR, 'cookie']);
     const { protocols, protocols: { ports: [client, ...others] } } = this;
-    const page = this.props.managementPage ? managementUiPort(this.tls !== undefined) : undefined;
+    const management = managementUiPort(this.tls !== undefined);
+    // the CAs by which the administrator's password reaches only members
+    const authority = this.tls && new GeneratedCertificate(scope, cluster.name, this.tls._declared).authorityFiles;
     const brokers = new RemoteBrokers(check, scope);
     const links = linksOf(check, this.virtualHosts, brokers);
     const removed = this.removals(check, cluster);
@@ -192,7 +195,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
         name: 'member',
         path: CONFIG_PATH,
         files: {
-          'rabbitmq.conf': rabbitmqConf(cluster.name, settings, { ...protocols.settings(this.virtualHost), ...page?.settings }),
+          'rabbitmq.conf': rabbitmqConf(cluster.name, settings, { ...protocols.settings(this.virtualHost), ...management.settings }),
           'enabled_plugins': enabledPlugins(allPlugins),
           'members': `${cluster.members}\n`,
           ...erlang.files,
@@ -201,21 +204,21 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
         // the scripts read the number of members each time they need it
         reloadable: ['members'],
       },
-      files: { ...this.tls?.files, [SECRET_PATH]: FileSource.secretFolder(secret) },
+      files: { ...this.tls?.files, ...authority, [SECRET_PATH]: FileSource.secretFolder(secret) },
       volumes: [{ name: 'run', path: RUN_PATH, volume: Volume.memory(Size.mebibytes(1)) }],
       dataPath: DATA_PATH,
       ports: [
         client,
         ...others,
-        // for the controller, and for members that poll its commands. Always without TLS
+        // for the controller, and for members that poll its commands, unless they have TLS
         { name: 'management', port: MANAGEMENT, forController: true, betweenMembers: true, appProtocol: AppProtocol.HTTP },
-        ...page?.ports ?? [],
+        ...management.ports,
         { name: 'metrics', port: METRICS },
         ...BETWEEN_MEMBERS,
       ],
       endpoints: [
         { suffix: 'client', ports: protocols.ports.map(({ name }) => name) },
-        ...page === undefined ? [] : [{ suffix: 'management', ports: [page.name] }],
+        ...this.props.managementPage ? [{ suffix: 'management', ports: [management.name] }] : [],
       ],
       metrics: { port: 'metrics', alerts: alerts(cluster.members), panels: PANELS },
       // the port is open before there is a quorum
@@ -236,7 +239,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
       },
       exemptions: [{ checkov: 'CKV_K8S_35', reason: 'the server and the programs of members read passwords from environment variables' }],
       connections: brokers.connections,
-      backup: usesBackups ? backupSpec(cluster, { image: this.image, plugins: allPlugins, secret }) : undefined,
+      backup: usesBackups ? backupSpec(cluster, { image: this.image, plugins: allPlugins, secret, authority }) : undefined,
       controller: controllerSpec({
         accounts,
         virtualHosts: this.virtualHosts.map((virtualHost, i) => ({ ...virtualHostConfig(virtualHost), links: links[i] })),
@@ -244,7 +247,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
         plugins,
         deniedFeatures: deniedFeatures(parameters, version),
         ...usesBackups && { usesBackups },
-      }),
+      }, authority !== undefined),
     };
   }
 

@@ -5,9 +5,13 @@ import { RabbitmqAccess, RabbitmqTag } from './definitions/access';
 import { MANAGEMENT } from './ports';
 import type { Settings } from './tuning';
 
-const ENCRYPTED: MemberPort = { name: 'management-tls', port: 15671, appProtocol: AppProtocol.HTTPS };
+const ENCRYPTED: MemberPort = {
+  name: 'management-tls', port: 15671, forController: true, betweenMembers: true, appProtocol: AppProtocol.HTTPS,
+};
+/** Makes a program use that port (management.py). */
+export const MANAGEMENT_TLS = { MANAGEMENT_TLS: 'true' };
 
-/** Returns the port and settings of the management UI. With TLS it has a port of its own, in addition to the controller's. */
+/** Returns the port and settings of the management API. With TLS, the plain port remains for the member's own scripts. */
 export function managementUiPort(tls: boolean): { name: string; ports: MemberPort[]; settings: Settings } {
   return tls ? {
     name: ENCRYPTED.name,

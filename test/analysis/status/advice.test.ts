@@ -73,7 +73,6 @@ describe('a crash', () => {
     ['postgres', 'ERROR: permission denied to create role', /^databases.users/],
     ['postgres', 'ERROR: permission denied to set parameter "wal_level"', /^parameters/],
     ['postgres', 'FATAL: password authentication failed for user "postgres"', /^connectTo.*user in orders is orders/],
-    ['postgres', 'pq: SSL is not enabled on the server', /PGSSLMODE: 'sslmode'/],
     ['postgres', 'KeyError: \'POSTGRES_PASSWORD\'', /POSTGRES_PASSWORD: 'password'/],
     ['plain', 'The "SALT" Environment Variable is missing', /^env.*SALT/],
     ['plain', 'mkdir() "/var/cache/web/tmp/body" failed (30: Read-only file system)', /'\/var\/cache\/web\/tmp':/],

@@ -179,7 +179,7 @@ export const WAITS: { [name: string]: { build: Build; cause: string } } = {
     cause: 'dependency-pending',
     build: (chart) => {
       const admin = new RandomSecret(chart, 'admin', { keys: ['password'] });
-      const props = { image: MINIFLUX, command: undefined, health: undefined, env: { RUN_MIGRATIONS: '1', PGSSLMODE: 'disable' } };
+      const props = { image: MINIFLUX, command: undefined, health: undefined, env: { RUN_MIGRATIONS: '1' } };
       web({ ...props, variables: { ADMIN_PASSWORD: Variable.secret(admin.secret, 'password') } })(chart)
         .connectTo(database({}, 'feeds')(chart), { env: { DATABASE_URL: 'uri' } });
     },

@@ -43,14 +43,14 @@ describe('a certificate of cert-manager', () => {
     await installIssuer();
     await kubectl(['create', 'service', 'externalname', 'alias', `--external-name=${service}.${NAMESPACE}.svc.cluster.local`]);
     await apply(synth());
-    await runDocumented(documentedCommands('how-to/tls.md', 'Certificates from cert-manager').map((block) => block.replace('ledger', engine.cluster)));
+    await runDocumented(documentedCommands('how-to/tls.md', 'cert-manager, or your own certificate').map((block) => block.replace('ledger', engine.cluster)));
     await waitFor('all members', SETTLED_SECONDS, async () => (await get(`statefulset/${engine.cluster}`)).status.readyReplicas === 3);
     const first = await issued();
     await waitForCertificate(first);
     for (const host of [service, `${service}.${NAMESPACE}.svc.cluster.local`]) expect(await presented('direct', host)).toBe(first);
     await expect(presented('direct', 'alias')).rejects.toThrow('altnames');
     if (hasPooler) {
-      const withoutTls = 'new (require("pg").Client)(process.env.URI.split("?")[0]).connect().then(() => process.exit())';
+      const withoutTls = 'new (require("pg").Client)({ connectionString: process.env.URI.split("?")[0], ssl: false }).connect().then(() => process.exit())';
       await expect(exec('deployment/pooled', ['node', '-e', withoutTls])).rejects.toThrow('SSL required');
     }
 

@@ -1,7 +1,9 @@
 // @engines postgresql-18
 // @needs test/e2e/pooler/pgbouncer.image
 // @set-up deploy/set-up.ts
-import { apply, exec, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { putCertificate } from '../helpers/certificates';
+import { NAMESPACE, apply, exec, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
 import { print, scenario } from '../helpers/scenario';
 import { UPDATE_GAP } from '../helpers/time-budgets';
 import { Variant, install, plainSessions, secret, settled, sql, synth, writing } from './program';
@@ -43,6 +45,8 @@ const update = (label: string, variant: Variant): Promise<number> => {
   return longestPause(label, () => apply(manifests));
 };
 
+const inspect = () => runDocumented([`npx --no-install cdk8s-patterns inspect orders -n ${NAMESPACE} || true`]);
+
 async function restartWriters(): Promise<void> {
   await kubectl(['delete', 'pods', '-l', WRITERS]);
   await settled();
@@ -61,7 +65,9 @@ describe('a database of 0.6.0, which had no certificate', () => {
     expect(await update('the update', { env: EXPLICIT })).toBeLessThan(UPDATE_GAP.budget);
 
     await waitFor('the entries for clients', 60, async () => (await secret('orders-generated-ca')).PGSSLMODE);
+    expect(await inspect()).toContain('Sessions are in plain text: orders from direct, orders from pooled.');
     await restartWriters();
+    expect(await inspect()).toMatch(/^No problem found/);
     await waitFor('encrypted sessions', 120, async () => await plainSessions() === 0);
     const replica = ['psql', '-Atc', 'show primary_conninfo'];
     await waitFor('verifying replicas', 150, async () =>
@@ -83,6 +89,14 @@ describe('a database of 0.6.0, which had no certificate', () => {
 
     const plain = exec('service/orders-primary', ['psql', '-w', 'host=localhost user=orders sslmode=disable']);
     await expect(plain).rejects.toThrow('no encryption');
+  });
+
+  scenario('takes a certificate of another CA, and gives it up, without an outage', async () => {
+    await putCertificate('own', ['primary', 'replicas', 'pooler'].map((suffix) => `orders-${suffix}.${NAMESPACE}.svc`));
+    const own = 'lib.ServerTls.fromSecret(lib.AppSecret.existing(\'own\', [\'tls.crt\', \'tls.key\', \'ca.crt\']))';
+
+    expect(await update('another CA', { tls: own })).toBeLessThan(UPDATE_GAP.budget);
+    expect(await update('no tls', {})).toBeLessThan(UPDATE_GAP.budget);
   });
 
   scenario('gets a new certificate if the controller never saw the deleted one', async () => {

@@ -60,17 +60,6 @@ export function rejectedLogin({ context, line, server, login }: Refusal): Soluti
   return [{ advice: `${right.join(' and ')} has ${source}: check that the app reads this variable${tls}` }];
 }
 
-/** Explains a client that demands TLS of a server without it. */
-export function lacksTls({ context, server }: Refusal): Solution[] {
-  if ((server.entries.sslmode ?? 'disable') !== 'disable') {
-    return [];
-  }
-  const tls = propSolution('tls', 'ServerTls.certManager(\'<issuer>\')', `give the engine of ${server.name} TLS`);
-  const advice = `${server.name} is declared without TLS: pass its sslmode, which follows that prop`;
-  const isPassed = context.container.env?.some(({ name }: any) => name === 'PGSSLMODE');
-  return [passEntries(context, server, { [isPassed ? '<VARIABLE>' : 'PGSSLMODE']: 'sslmode' }, advice), tls];
-}
-
 /** Explains a client that doesn't trust the certificate of a server. The error alone could be about any server. */
 export function unverified({ context, nearby, server }: Refusal): Solution[] {
   const { host, sslmode, 'ca-file': authority } = server.entries;
@@ -82,7 +71,7 @@ export function unverified({ context, nearby, server }: Refusal): Solution[] {
   const problem = `the app doesn't trust the certificate of ${server.name}`;
   return [authority
     ? passEntries(context, server, { '<VARIABLE>': 'ca-file' }, `${problem}: pass its CA, as in NODE_EXTRA_CA_CERTS`)
-    : propSolution('tls', 'ServerTls.certManager(\'<issuer>\')', `${problem}: issue it from a CA, and pass 'ca-file'`)];
+    : propSolution('tls', 'ServerTls.generated()', `${problem}: issue it from a CA, and pass 'ca-file'`)];
 }
 
 /** Whether the pod has one connection, and its NetworkPolicies allow only that and DNS, whose rules have UDP. */

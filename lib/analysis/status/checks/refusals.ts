@@ -5,7 +5,7 @@ import { addressesIn, nameAfter } from '../logs/names';
 import type { ContainerContext } from '../pods/pod-state';
 import { literal, propSolution } from '../solutions';
 import type { Clue } from './clue';
-import { Refusal, lacksTls, needsTls, rejectedLogin, unverified } from './logins';
+import { Refusal, needsTls, rejectedLogin, unverified } from './logins';
 import { serviceAt } from './policies';
 import { passwordOfStart } from './rotation';
 import { Server, isServerPort, passEntries, serversAround, variablesFor } from './servers';
@@ -27,7 +27,6 @@ const UNVERIFIED = /self[- ]signed certificate|certificate verify failed|unable 
 const REFUSALS: { [type: string]: Rule[] } = {
   postgresql: [
     [/(password|SASL) authentication failed|no password supplied|password must be a/i, rejectedLogin],
-    [/SSL is not enabled on the server|server does not support SSL|server refused TLS|rejected SSL upgrade/i, lacksTls],
     [/no pg_hba\.conf entry.*(no encryption|SSL off)|SSL required/, needsTls],
     [/denied to create extension|extension \S+ does not exist/, extension],
     [/(type|function|operator class) .* does not exist|"pg_stat_statements\W+does not exist/, extension],

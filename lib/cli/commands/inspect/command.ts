@@ -7,6 +7,7 @@ import { Command, ExitCode, InputError } from '../../terminal';
 import { Context, findingsOf } from './findings';
 import type { Inspector } from './inspector';
 import { MYSQL } from './mysql';
+import { plainClientsOfPoolers } from './pooler-clients';
 import { POSTGRESQL } from './postgresql';
 import { inspectionOf, reportOf, scriptOf } from './report';
 
@@ -40,7 +41,9 @@ export const command: Command = {
     }
     const client = ['timeout', String(TOTAL_SECONDS), ...server.client, ...inspector.arguments];
     const exec = execIn(server, ['sh', '-c', '"$@" 2>&1; true', 'sh', ...client], '--stdin');
-    const { stdout, errors } = await server.session.kubectl.attempt(exec, { input: scriptOf(inspector) });
+    const [{ stdout, errors }, ofPoolers] = await Promise.all([
+      server.session.kubectl.attempt(exec, { input: scriptOf(inspector) }), plainClientsOfPoolers(server, pods),
+    ]);
     const inspection = inspectionOf(inspector, stdout);
     const complaints = [...new Set([...errors, ...inspection.errors])];
     if (inspection.incomplete.length === Object.keys(inspector.queries).length) {
@@ -48,7 +51,11 @@ export const command: Command = {
     }
     complaints.slice(0, 5).forEach((line) => warn(line));
     const context = contextOf(server, inspector, pods);
-    const findings = findingsOf(inspection.results, context);
+    if (ofPoolers === undefined) {
+      inspection.incomplete.push('the clients of the pooler');
+    }
+    const plain = [...inspection.results.plain ?? [], ...ofPoolers ?? []];
+    const findings = findingsOf({ ...inspection.results, plain }, context);
     print(reportOf(inspector, inspection, findings, context));
     return findings.length > 0 ? ExitCode.FAILED : inspection.incomplete.length > 0 ? ExitCode.ERROR : ExitCode.OK;
   },

@@ -31,6 +31,7 @@ export function findingsOf(results: Results, context: Context): Finding[] {
       `to end it: ${run(context.kill(session.id))}`,
     ]),
     ...connectionsNearlyFull(results),
+    ...inPlainText(results, context),
     ...counters.map(({ name, used, remedy }): Finding =>
       [`${Math.floor(100 * used)} % of the range is used by ${name}.`, `before it is exhausted: ${run(remedy)}`]),
     ...slots.map(({ name, bytes, age, remedy }): Finding => [
@@ -79,6 +80,14 @@ function connectionsNearlyFull({ connections = [], limit = [] }: Results): Findi
   const used = connections.reduce((sum, { count }) => sum + count, 0);
   return limit.filter((one) => used > NEARLY_FULL * one.connections).map((one) =>
     [`${used} connections are open, and an app gets at most ${one.connections}.`, 'shrink the pools of the clients']);
+}
+
+function inPlainText({ plain = [] }: Results, context: Context): Finding[] {
+  const clients = new Set(plain.map(({ user, address }) => `${user} from ${context.clientAt(address)}`));
+  return clients.size === 0 ? [] : [[
+    `Sessions are in plain text: ${[...clients].sort().join(', ')}.`,
+    'restart these clients if they are older than the certificate, or else turn on TLS in them: see docs/how-to/tls.md',
+  ]];
 }
 
 function describe(session: Omit<Session, 'blockers'>, context: Context): string {

@@ -18,6 +18,8 @@ export interface Results {
   /** Transactions of a two-phase commit, which have no session. */
   readonly prepared?: { readonly seconds: number; readonly remedy: string; readonly database: string }[];
   readonly connections?: { readonly user: string; readonly address: string | null; readonly count: number }[];
+  /** The sessions from other pods that aren't encrypted. */
+  readonly plain?: { readonly user: string; readonly address: string }[];
   readonly limit?: { readonly connections: number }[];
   readonly statements?: { readonly calls: number; readonly seconds: number; readonly statement: string }[];
   readonly tables?: { readonly name: string; readonly bytes: number }[];

@@ -30,6 +30,10 @@ const CONNECTIONS = `
   select usename "user", host(client_addr) address, count(*) count
   from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid() group by 1, 2`;
 
+const PLAIN = `
+  select distinct usename "user", host(client_addr) address from pg_stat_activity join pg_stat_ssl using (pid)
+  where not ssl and not client_addr << '127.0.0.0/8' and client_addr <> '::1'`;
+
 const LIMIT = `
   select current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
     - current_setting('reserved_connections')::int connections`;
@@ -112,6 +116,7 @@ export const POSTGRESQL: Inspector = {
     transactions: TRANSACTIONS,
     prepared: PREPARED,
     connections: CONNECTIONS,
+    plain: PLAIN,
     limit: LIMIT,
     slots: SLOTS,
     indexes: INDEXES,

@@ -1,6 +1,7 @@
 """How the programs of a cluster verify its members: by the entries of the Secret with its CAs (certificates.py)."""
 import contextlib
 import os
+import ssl
 from pathlib import Path
 from typing import Dict
 
@@ -25,6 +26,14 @@ def mode() -> str:
 
 def libpq_parameters() -> Dict[str, str]:
     return {'sslmode': mode(), 'sslrootcert': path_of(BUNDLE)}
+
+
+def context() -> ssl.SSLContext:
+    """Verifies the CA alone, because members also reach each other by IP address."""
+    verifying = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    verifying.check_hostname = False
+    verifying.load_verify_locations(path_of(BUNDLE))
+    return verifying
 
 
 def keep_copy(entries: Dict[str, str]) -> None:

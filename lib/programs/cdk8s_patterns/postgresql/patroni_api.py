@@ -35,13 +35,11 @@ def call(host, method, path, body=None, timeout=3):
 
 
 def context_for(host: str) -> ssl.SSLContext:
-    """Verifies the CA alone, because members reach each other by IP address. The loopback interface needs no proof."""
+    if host != 'localhost':
+        return authority.context()
+    # the loopback interface needs no proof
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    if host == 'localhost':
-        context.verify_mode = ssl.CERT_NONE
-    else:
-        context.load_verify_locations(authority.path_of(authority.BUNDLE))
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context
 
 

@@ -10,6 +10,8 @@ AWAITED=$DATA/awaited
 # shellcheck disable=SC2034
 SECRET=/etc/member-system
 PASSWORDS=/dev/shm/system-passwords
+# Mounted with `tls`.
+AUTHORITY=/etc/authority
 # Exists from the start of the preStop hook.
 # shellcheck disable=SC2034
 STOPPING=$HOME/stopping
@@ -28,13 +30,17 @@ has_address() { timeout 2 getent hosts "$(host "$1")" > /dev/null 2>&1; }
 
 # api_get HOST PATH prints the HTTP response of the management API. It uses only the shell, because each CLI call starts an Erlang VM.
 api_get() {
-  # shellcheck disable=SC2016 # expanded by the inner shell
-  timeout 5 bash -c '
-    exec 3<>"/dev/tcp/$0/15672" || exit
-    login=$(printf "administrator:%s" "$(<"$2")" | base64 | tr -d "\n")
-    printf "GET /api/%s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n" "$1" "$login" >&3
-    cat <&3
-  ' "$1" "$2" $PASSWORDS/administrator 2>/dev/null
+  # the password leaves the pod only by TLS, once all members have it (certificates.py)
+  if [ "$1" != 127.0.0.1 ] && grep -qs verify $AUTHORITY/verification; then
+    api_request "$2" | timeout 5 openssl s_client -quiet -verify_return_error -CAfile $AUTHORITY/ca.crt -connect "$1:15671"
+  else
+    # shellcheck disable=SC2016 # expanded by the inner shell
+    api_request "$2" | timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/15672" && cat >&3 && cat <&3' "$1"
+  fi 2> /dev/null
+}
+
+api_request() {
+  printf 'GET /api/%s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n' "$1" "$(printf 'administrator:%s' "$(< $PASSWORDS/administrator)" | base64 | tr -d '\n')"
 }
 
 # Prints the controller's command for a pod UID or member name, from the replicated global parameter "orders". A drained member has no listener, so

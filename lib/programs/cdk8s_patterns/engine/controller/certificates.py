@@ -78,7 +78,8 @@ class Certificates:
             keys.append('with-%s.crt' % declared)
         was_verified = previous.get(authority.MODE) == authority.VERIFIED
         pods = members if was_verified else [*members, *self.poolers()]
-        is_everywhere = all(self.config['secretName'] in secrets_in(pod['spec'].get('volumes', [])) for pod in pods)
+        own = {self.config['secretName'], self.config['authority']}
+        is_everywhere = all(own.intersection(secrets_in(pod['spec'].get('volumes', []))) for pod in pods)
         mode = authority.VERIFIED if is_everywhere else authority.UNVERIFIED
         return {**dict.fromkeys(keys, bundle), authority.MODE: mode, **FOR_CLIENTS[mode]}
 

@@ -4,9 +4,9 @@ import urllib.error
 import urllib.parse
 from typing import Any, Sequence
 
-from ...common import http_client
+from ...common import authority, http_client
 
-PORT = 15672
+PORT, TLS_PORT = 15672, 15671
 USER = 'administrator'
 TIMEOUT_SECONDS = 5
 # For requests that affect all queues or need consensus.
@@ -50,10 +50,10 @@ class Management:
         password = os.environ.get('ADMINISTRATOR_PASSWORD')
         if password is None:
             raise OSError('the password of %s isn\'t known' % USER)
-        url = 'http://%s:%d/api/%s' % (self.host, PORT, encode_path(path))
 
         def send(candidate: str) -> Any:
-            return http_client.request(method, url, body, headers=http_client.basic_auth(USER, candidate), timeout=timeout, message_key='reason')
+            headers = http_client.basic_auth(USER, candidate)
+            return self.request(method, '/api/' + encode_path(path), body, headers=headers, timeout=timeout, message_key='reason')
         try:
             return send(password)
         except urllib.error.HTTPError as error:
@@ -62,6 +62,17 @@ class Management:
             if error.code != 401 or previous is None:
                 raise
             return send(previous)
+
+    def request(self, method: str, target: str, body: Any, **options: Any) -> Any:
+        if 'MANAGEMENT_TLS' in os.environ and self.host != '127.0.0.1':
+            try:
+                url = 'https://%s:%d%s' % (self.host, TLS_PORT, target)
+                return http_client.request(method, url, body, context=authority.context(), **options)
+            except urllib.error.URLError as error:
+                # a member that has started without `tls` lacks the port
+                if not (isinstance(error.reason, ConnectionRefusedError) and authority.mode() == authority.UNVERIFIED):
+                    raise
+        return http_client.request(method, 'http://%s:%d%s' % (self.host, PORT, target), body, **options)
 
 
 def encode_path(path: Sequence) -> str:

@@ -68,7 +68,7 @@ class Layers(unittest.TestCase):
         for module, tree in TREES.items():
             for target in set(imported(module, ast.walk(tree))) - IMPORTS[module] - hook.get(module, set()):
                 self.assertIn(target, TREES)
-                optional = r'^(expansion|metrics|backup|%s\.(backup|upgrade))\.|^engine\.controller\.recall$'
+                optional = r'^(expansion|metrics|backup|%s\.(backup|upgrade))\.|^engine\.controller\.(recall|certificates)$'
                 self.assertRegex(target, optional % module.split('.')[0], module)
 
     def test_init_files_have_no_code_because_pods_lack_them(self):

@@ -115,6 +115,6 @@ export const startPgbench = (): Promise<void> => startPod(PGBENCH, ['sleep', 'in
 /** Runs pgbench through the Service, and returns its output. */
 export async function pgbench(database: Contender, ...options: string[]): Promise<string> {
   const uri = Buffer.from((await get(`secret/${database.account}`)).data!.uri, 'base64').toString();
-  const script = 'read -r uri; PATH=$PATH:/usr/pgsql-17/bin exec pgbench "$@" "$uri"';
+  const script = 'read -r uri; PGSSLMODE=require PATH=$PATH:/usr/pgsql-17/bin exec pgbench "$@" "$uri"';
   return exec(PGBENCH, ['sh', '-c', script, 'pgbench', ...options], { input: `${uri}\n`, seconds: HEALTHY_SECONDS });
 }

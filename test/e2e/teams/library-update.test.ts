@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RELEASES } from '../../released/release';
-import { NAMESPACE, exec, get } from '../helpers/cluster';
+import { NAMESPACE, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { deleteObjects, firstBackup, installStoreSecret, newPrefix, runBackupJob } from '../helpers/object-store';
 import { inRelease } from '../helpers/previous-version';
@@ -38,6 +38,14 @@ async function deploy(name: string): Promise<void> {
   expect(Number(await sql('select count(*) from steps'))).toBe(++rows);
 }
 
+/** The controller of 0.6.0 can't reach members that have a certificate. */
+async function replaceMembers(): Promise<void> {
+  for (const { metadata } of [...await list('pods', 'role=replica'), ...await list('pods', 'role=primary')]) {
+    await kubectl(['delete', 'pod', metadata.name]);
+    await waitFor('three members', 180, async () => (await get('statefulset/orders')).status.readyReplicas === 3);
+  }
+}
+
 describe('a database with backups of the last release', () => {
   beforeAll(async () => {
     inRelease(RELEASES[RELEASES.length - 1], (tree) => synth(tree, 'before'));
@@ -56,6 +64,8 @@ describe('a database with backups of the last release', () => {
   });
 
   scenario('backs up after a revert', async () => {
+    await kubectl(['apply', '-f', join(folder, 'before')]);
+    await replaceMembers();
     await deploy('before');
 
     expect(await runBackupJob('operations', 'backup')).toContain('backup succeeded');

@@ -12,11 +12,12 @@ from typing import Callable, Dict, Iterable, List, Optional
 from ...common import authority, kube_api, logger
 from ...credentials import server_certificate
 from ..hooks import Problem
-from ..member.renewal import CERTIFICATES
 from .secret_store import SecretStore
 
 Entries = Dict[str, str]
 
+# Where a member has the certificate of `tls` (server-tls.ts).
+CERTIFICATES = '/etc/member-tls'
 # Members load a new certificate within two minutes, and present the previous one until then.
 OVERLAP_SECONDS = 300
 PEM = re.compile(r'-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----')

@@ -28,7 +28,7 @@ from .pods import Pods
 from .removed_claims import RemovedClaims
 from .secret_store import SecretStore
 from .secret_uris import SecretUris
-from .state import Seen, Want, Workload
+from .state import Seen, Want
 from .system_secret import SystemSecret
 from .volumes import Volumes
 
@@ -85,6 +85,7 @@ class Controller:
         self.expansion: Any = None
         self.recall: Any = None
         self.certificates: Any = None
+        self.of_certificates: List[hooks.Problem] = []
         self.lacking_in_image: Optional[List[str]] = None
         self.failed_step: Optional[hooks.Step] = None
         # the digest, the time of the next attempt, and the message
@@ -131,14 +132,11 @@ class Controller:
         # first, because a full volume may be the reason why later requests fail
         of_volumes = self.expand_volumes(want)
         problems = self.reconcile_secrets(want)
-        pods = self.pods.observe(want)
-        # before the first request to a member
-        of_certificates = self.keep_certificates(want)
-        seen = self.observe(want, pods)
+        seen = self.observe(want)
         self.recall_members(want, seen)
         problems = self.deleted_claims.problems() + self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
-        problems += of_certificates + of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
+        problems += self.of_certificates + of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
         problems += [*self.volumes.rejections.values(), *self.removed_claims.problems, *self.deleted_claims.errors]
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
@@ -245,7 +243,10 @@ class Controller:
         self.backups = self.backups or BackupMonitor(want['name'], want['backupStatus'], self.watches)
         return self.backups.check(seen, lambda reason, message: self.status.event(self.pods.statefulset, 'Normal', reason, message))
 
-    def observe(self, want: Want, pods: Workload) -> Seen:
+    def observe(self, want: Want) -> Seen:
+        pods = self.pods.observe(want)
+        # before the first request to a member
+        self.of_certificates = self.keep_certificates(want)
         self.applied.observe(self.pods.statefulset)
         claims = self.removed_claims.observe(want)
         members = self.engine.observe(want, pods['pods'])

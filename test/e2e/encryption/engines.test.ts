@@ -43,7 +43,8 @@ describe('ServerTls.generated()', () => {
   });
 
   scenarioWhere(driver === 'rabbitmq', 'only RabbitMQ has an API', 'hides the administrator\'s password', async () => {
-    const ofOtherMember = `. /etc/member/broker.sh; api_get "$(host ${engine.cluster}-1)" whoami`;
+    // the server closes without TLS's last message, for which openssl fails
+    const ofOtherMember = `. /etc/member/broker.sh; api_get "$(host ${engine.cluster}-1)" whoami || true`;
     expect(await exec(`${engine.cluster}-0`, ['bash', '-c', ofOtherMember])).toContain('"administrator"');
 
     const { bytes, found } = await search(['Authorization']);

@@ -3,7 +3,7 @@
 // @set-up deploy/set-up.ts
 import { putCertificate } from '../helpers/certificates';
 import { NAMESPACE, apply, exec, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
-import { runDocumented } from '../helpers/documented-commands';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { print, scenario } from '../helpers/scenario';
 import { UPDATE_GAP } from '../helpers/time-budgets';
 import { Variant, install, plainSessions, secret, settled, sql, synth, writing } from './program';
@@ -51,6 +51,15 @@ async function restartWriters(): Promise<void> {
   await kubectl(['delete', 'pods', '-l', WRITERS]);
   await settled();
   await writing();
+}
+
+async function presentsAnother(previous: Record<string, string>): Promise<void> {
+  await waitFor('another certificate', 180, async () => {
+    const issued = (await secret('orders-generated-tls'))['tls.crt'];
+    const presented = await sql('select pg_read_file(current_setting(\'ssl_cert_file\'))');
+    return issued !== previous['tls.crt'] && presented === issued.trim();
+  });
+  await restartWriters();
 }
 
 describe('a database of 0.6.0, which had no certificate', () => {
@@ -107,11 +116,15 @@ describe('a database of 0.6.0, which had no certificate', () => {
 
     await kubectl(['scale', 'deployment/orders-controller', '--replicas=1']);
 
-    await waitFor('the Secret', 60, () => find('secret/orders-generated-tls'));
-    const { 'tls.crt': issued } = await secret('orders-generated-tls');
-    expect(issued).not.toBe(before['tls.crt']);
-    await waitFor('the new certificate', 180, async () =>
-      await sql('select pg_read_file(current_setting(\'ssl_cert_file\'))') === issued.trim());
-    await restartWriters();
+    await presentsAnother(before);
+  });
+
+  scenario('gets a new certificate by the command for a leaked key', async () => {
+    const before = await secret('orders-generated-tls');
+    const [command] = documentedCommands('how-to/tls.md', 'The generated certificate');
+
+    await runDocumented([command.replace('ledger', 'orders')]);
+
+    await presentsAnother(before);
   });
 });

@@ -5,8 +5,10 @@ that is about to acquire the leader lock may take it from a member that has just
 the same code). GET /patroni doesn't read the store.
 """
 import os
+import socket
 import ssl
 import urllib.error
+from typing import Any
 
 from ..common import authority, http_client
 
@@ -34,12 +36,22 @@ def call(host, method, path, body=None, timeout=3):
     return http_client.request(method, 'http://' + address, body, headers=login(), timeout=timeout)
 
 
+class PromptSocket(ssl.SSLSocket):
+    """Acknowledges at once. Patroni's kernel holds a response back until then, which otherwise takes 40 ms."""
+
+    def recv_into(self, *arguments: Any, **options: Any) -> int:
+        self.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
+        return super().recv_into(*arguments, **options)
+
+
 def context_for(host: str) -> ssl.SSLContext:
-    if host != 'localhost':
-        return authority.context()
-    # the loopback interface needs no proof
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    if host == 'localhost':
+        # the loopback interface needs no proof
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    else:
+        context = authority.context()
+    context.sslsocket_class = PromptSocket
     return context
 
 

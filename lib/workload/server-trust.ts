@@ -86,7 +86,8 @@ export class ServerTrust {
     if (this.databases.length + this.shared.length === 0) {
       return spec;
     }
-    const isClient = ({ env }: k8s.Container): boolean => env?.some(({ name }) => name === 'SERVICE_BINDING_ROOT') ?? false;
+    const isClient = ({ env }: k8s.Container): boolean =>
+      env?.some(({ name }) => name === 'SERVICE_BINDING_ROOT') ?? false;
     const all = [...spec.initContainers ?? [], ...spec.containers];
     const mounts = all.find(isClient)!.volumeMounts!
       .filter(({ mountPath }) => [CA_ROOT, SERVICE_BINDING_ROOT].includes(posix.dirname(mountPath)))
@@ -119,8 +120,9 @@ export class ServerTrust {
   private verifying(own: k8s.EnvVar[], fetcher?: BindingOfClient): k8s.EnvVar[] {
     const first = this.databases.map(({ facts }) => facts).sort((a, b) => a.mountedCa! < b.mountedCa! ? -1 : 1)[0];
     const file = this.hasBundle ? BUNDLE : mountedCaFile(first.mountedCa!);
+    const files = [OF_LIBPQ, OF_NODE].map((name) => ({ name, value: file }));
     const all = fetcher === undefined
-      ? [fromSecret(MODE, first.authority!.secret, MODE, true), ...[OF_LIBPQ, OF_NODE].map((name) => ({ name, value: file }))]
+      ? [fromSecret(MODE, first.authority!.secret, MODE, true), ...files]
       : [MODE, OF_LIBPQ, OF_NODE].map((name) => fromSecret(name, bindingName(fetcher), name, true));
     const roots = own.filter(({ name }) => name === OF_LIBPQ || name === OF_NODE);
     // the bundle has the CA of any other connection too

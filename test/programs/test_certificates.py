@@ -86,7 +86,8 @@ class Certificates(unittest.TestCase):
     def test_stores_only_the_key_of_the_server_and_none_for_clients(self):
         self.reconcile()
 
-        self.assertEqual([1, 0], [''.join(self.secrets[name].values()).count('BEGIN PRIVATE') for name in ('tls', 'ca')])
+        keys = [''.join(self.secrets[name].values()).count('BEGIN PRIVATE') for name in ('tls', 'ca')]
+        self.assertEqual([1, 0], keys)
 
     def test_writes_nothing_a_second_time_or_after_a_restart(self):
         self.reconcile(pod('tls'))
@@ -152,7 +153,8 @@ class Certificates(unittest.TestCase):
         self.reconcile(pod('tls'), pod('tls', declared='own'))
         self.assertIn(OTHER_CA, self.secrets['ca']['ca.crt'])
         self.reconcile(pod('tls'))
-        self.assertEqual([self.secrets['tls']['ca.crt']] * 2, [self.secrets['ca'][key] for key in ('ca.crt', 'with-own.crt')])
+        self.assertEqual([self.secrets['tls']['ca.crt']] * 2,
+                         [self.secrets['ca'][key] for key in ('ca.crt', 'with-own.crt')])
 
     def test_a_rejected_secret_holds_the_rollout_with_the_message_of_the_api_server(self):
         self.error = OSError('exceeded quota')

@@ -17,8 +17,9 @@ const wantOf = (chart: Chart) => JSON.parse(filesOf(chart, 'orders-controller', 
 
 /** The variables for TLS of a container, with `secret/key` for a reference. */
 function variablesOf({ env }: any): Record<string, string> {
-  return Object.fromEntries(env.filter(({ name }: any) => /SSL|CERTS|URL/.test(name)).map(({ name, value, valueFrom }: any) =>
-    [name, value ?? `${valueFrom.secretKeyRef.name}/${valueFrom.secretKeyRef.key}`]));
+  return Object.fromEntries(env.filter(({ name }: any) => /SSL|CERTS|URL/.test(name))
+    .map(({ name, value, valueFrom }: any) =>
+      [name, value ?? `${valueFrom.secretKeyRef.name}/${valueFrom.secretKeyRef.key}`]));
 }
 const variables = (chart: Chart) => variablesOf(podOf(chart).containers[0]);
 const verifying = (file: string, secret = 'orders-generated-ca') =>
@@ -79,8 +80,9 @@ describe('an app that connects to PostgreSQL', () => {
       const chart = aChart();
       const app = aWebApp(chart);
       const store = aKeyValueStore(chart, { engine: valkey({ tls }) });
+      const env = { NODE_EXTRA_CA_CERTS: 'ca-file' };
       [aDatabase(chart), aDatabase(chart, {}, 'stock'), store].sort(() => order)
-        .forEach((server) => app.connectTo(server, { env: server === store ? { NODE_EXTRA_CA_CERTS: 'ca-file' } : {} }));
+        .forEach((server) => app.connectTo(server, server === store ? { env } : {}));
       return podOf(chart);
     });
     const joiner = pod.initContainers.find(({ name }: any) => name === 'server-cas');
@@ -88,14 +90,15 @@ describe('an app that connects to PostgreSQL', () => {
     expect(variablesOf(pod.containers[0])).toEqual(verifying(BUNDLE));
     expect(joiner.command.slice(3))
       .toEqual([BUNDLE, ...['jobs', 'orders', 'stock'].map((name) => CA_FILE.replace('orders', name))]);
-    expect(Object.values(variablesOf(joiner))).toEqual(['orders-generated-ca/PGSSLMODE', 'stock-generated-ca/PGSSLMODE']);
+    expect(Object.values(variablesOf(joiner)))
+      .toEqual(['orders-generated-ca/PGSSLMODE', 'stock-generated-ca/PGSSLMODE']);
     expect(reversed).toEqual(pod);
   });
 
   test.each(Object.entries({
     'a managed one': () => Connection.postgresql({
-      name: 'managed', host: 'db.example.com', cidrs: ['10.0.0.0/24'], database: 'feeds', sslMode: PostgresSslMode.REQUIRE,
-      secret: AppSecret.existing('managed', ['username', 'password']),
+      name: 'managed', host: 'db.example.com', cidrs: ['10.0.0.0/24'], database: 'feeds',
+      sslMode: PostgresSslMode.REQUIRE, secret: AppSecret.existing('managed', ['username', 'password']),
     }),
     'a bare port': () => Connection.external({ host: 'db.example.com', cidrs: ['10.0.0.0/24'], ports: [5432] }),
     'CloudNativePG': (chart: Chart) => anOperatorDatabase(chart, {}, 'stock'),
@@ -146,14 +149,15 @@ describe('an app that connects to PostgreSQL', () => {
     const labels = { app: 'api' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'api', image: 'ghcr.io/acme/api:1.0.0' }] } };
     const spec = { selector: { matchLabels: labels }, template };
-    const object = new ApiObject(chart, 'api', { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'api' }, spec });
+    const metadata = { name: 'api' };
+    const object = new ApiObject(chart, 'api', { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec });
     ForeignWorkload.of(object).connectTo(aDatabase(chart));
     ForeignWorkload.of(object).networkPolicy.allowTo(Peer.internet(), [443]);
 
     expect(variables(chart)).toEqual(verifying(CA_FILE));
   });
 
-  test('takes the variables from the last binding that it fetches from another namespace, which sees all others', () => {
+  test('takes the variables from the last binding of another namespace, which sees all others', () => {
     const chart = aChart('sales');
     PatternDefaults.of(chart).set({ apiServer: { cidrs: ['10.96.0.1/32'] } });
     const app = aWebApp(chart);
@@ -171,7 +175,7 @@ describe('an app that connects to PostgreSQL', () => {
   });
 });
 
-test('a OneOffJob keeps its template, and its binding asks for TLS', () => {
+test('a OneOffJob keeps its template, and its binding requires TLS', () => {
   const chart = aChart();
   aOneOffJob(chart).connectTo(aDatabase(chart), { env: { PGSSLMODE: 'sslmode' } });
   const { spec } = objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import'));
@@ -183,7 +187,8 @@ test('a OneOffJob keeps its template, and its binding asks for TLS', () => {
 
 test.each(Object.entries({
   'use ServerTls.selfSigned()': (chart: Chart) => anOperatorDatabase(chart, { engine: postgresql(tls) }),
-  'the engine has no controller': (chart: Chart) => aBroker(chart, (cluster) => ({ files: cluster.resolveTls(tls).files })),
+  'the engine has no controller': (chart: Chart) =>
+    aBroker(chart, (cluster) => ({ files: cluster.resolveTls(tls).files })),
 }))('ServerTls.generated() is refused where nothing generates it: %s', (message, create) => {
   expect(() => create(aChart())).toThrow(message);
 });

@@ -12,7 +12,7 @@ import { MARK, Variant, install, secret, settled, writing } from './program';
 /** PostgreSQL and its pooler, Patroni, pgBackRest, and the store. */
 const PORTS = [5432, 8008, 8432, STORE_POD_PORT];
 
-/** Returns how often the marked row and the passwords cross the network in a deploy, a failover, a backup and a restore. */
+/** Counts the marked rows and the passwords on the network in a deploy, a failover, a backup and a restore. */
 async function exposed(variant: Variant): Promise<{ rows: number; passwords: number }> {
   const prefix = newPrefix();
   await resetNamespaces();

@@ -23,7 +23,8 @@ const ENTRIES = {
 const COMPOSED = 'export COMPOSED="postgresql+asyncpg://$URL_USER:$URL_PASSWORD@$HOST:$PORT/$DATABASE"';
 /** Only the CAs are replaced, by the public ones. A driver that got none, or no mode, still connects. */
 const OTHER_CAS = `cas=/opt/conda/ssl/cacert.pem
-  export PGSSLROOTCERT=$cas NODE_EXTRA_CA_CERTS=$cas JDBC=$(echo "$JDBC" | sed "s,sslrootcert=[^&]*,sslrootcert=$cas,")`;
+  export PGSSLROOTCERT=$cas NODE_EXTRA_CA_CERTS=$cas
+  export JDBC=$(echo "$JDBC" | sed "s,sslrootcert=[^&]*,sslrootcert=$cas,")`;
 const REFUSED = /certificate verify failed|unable to verify|self.signed certificate|unknown authority|PKIX path/;
 const SECOND = 'SECOND_';
 

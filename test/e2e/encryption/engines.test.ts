@@ -25,9 +25,10 @@ describe('ServerTls.generated()', () => {
   beforeAll(async () => {
     await installStoreSecret();
     search = await capture([15671, 15672]);
+    const env = { NODE_PATH: '/app/node_modules' };
     const backup = { store: backupStore(prefix), passphrase: STORE_SECRET };
     await apply(synthCluster({ tls: ServerTls.generated(), backup }, (cluster) =>
-      new Worker(Chart.of(cluster), 'app', { image, command: IDLE, replicas: 1, env: { NODE_PATH: '/app/node_modules' } })
+      new Worker(Chart.of(cluster), 'app', { image, command: IDLE, replicas: 1, env })
         .connectTo(cluster, { env: { URI: 'uri', CA_FILE: 'ca-file' } })));
     await settled();
   });

@@ -28,7 +28,8 @@ async function longestPause(label: string, change: () => Promise<unknown>): Prom
   await changed;
   const stored = new Set((await sql('select id from marks')).split('\n'));
   const pauses = [...lines].map(([writer, log]) => {
-    const successes = [...log].map((line) => line.split(' ')).filter(([time, result]) => result === 'ok' && +time > started);
+    const successes = [...log].map((line) => line.split(' '))
+      .filter(([time, result]) => result === 'ok' && +time > started);
     expect(successes.filter(([, , id]) => !stored.has(id))).toEqual([]);
     const times = [started, ...successes.map(([time]) => Number(time)).sort()];
     const pause = Math.max(...times.slice(1).map((time, i) => time - times[i])) / 1000;

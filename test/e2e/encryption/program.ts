@@ -4,7 +4,7 @@ import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '..
 import { inRelease } from '../helpers/previous-version';
 import { ROLLED_SECONDS } from '../helpers/time-budgets';
 
-export const MARK = 'a row that nobody may read';
+export const MARK = 'a confidential row';
 /** The release before PostgreSQL had a certificate by default. */
 const WITHOUT_TLS = '3082c263';
 
@@ -28,7 +28,8 @@ export function synth({ isOld, prefix, tls, env }: Variant): string {
     const chart = new Chart(app, 'shop', { namespace: '${NAMESPACE}' });
     const orders = new lib.ReplicatedDatabase(chart, 'orders', {
       engine: lib.DatabaseEngine.postgresql({ version: lib.PostgresVersion.V18, tls: ${tls} }),
-      storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' }, pooler: { replicas: 1, resources: { cpu: '20m' } },
+      storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' },
+      pooler: { replicas: 1, resources: { cpu: '20m' } },
       backup: ${prefix && `{ store: store.backupStore('${prefix}'), passphrase: store.STORE_SECRET }`},
     });
     for (const [name, target] of Object.entries({ direct: orders, pooled: orders.pooled('orders') })) {
@@ -64,8 +65,8 @@ export async function install(variant: Variant): Promise<void> {
 }
 
 /** The sessions of the owner, the pooler and the replicas on the primary that aren't encrypted. */
-export const plainSessions = async (): Promise<number> =>
-  Number(await sql('select count(*) from pg_stat_activity join pg_stat_ssl using (pid) where client_addr is not null and not ssl'));
+export const plainSessions = async (): Promise<number> => Number(await sql(
+  'select count(*) from pg_stat_activity join pg_stat_ssl using (pid) where client_addr is not null and not ssl'));
 
 /** Waits until each writer has had a success since now. */
 export async function writing(): Promise<void> {

@@ -10,7 +10,8 @@ export async function plainClientsOfPoolers({ name, session }: Server, pods: Kub
     && labels['app.kubernetes.io/instance'] === name && labels['app.kubernetes.io/component'] === 'pooler');
   const answers = await Promise.all(poolers.map(({ metadata }) =>
     session.kubectl.attempt(['exec', metadata.name, `--namespace=${metadata.namespace}`, '--', ...SHOW_CLIENTS])));
-  return answers.some(({ stdout }) => stdout === '') ? undefined : answers.flatMap(({ stdout }) => plainClientsIn(stdout));
+  const tables = answers.map(({ stdout }) => stdout);
+  return tables.includes('') ? undefined : tables.flatMap(plainClientsIn);
 }
 
 /** Reads the table of `show clients`. */

@@ -1,6 +1,6 @@
 """Keys and certificates, by the libcrypto that Python is linked to: an image may lack the program `openssl`.
 
-The certificates never expire. Whoever has their key has access to all data anyway.
+The certificates never expire: their keys are stored beside passwords that don't either.
 """
 import ctypes
 import ssl

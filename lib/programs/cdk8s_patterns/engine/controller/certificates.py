@@ -1,7 +1,7 @@
 """Keeps the two Secrets of a generated certificate: one with the certificate and its key, and one for clients.
 
-The second has all CAs that a member may present, and tells clients how to connect. While a running pod lacks the
-certificate, as in the rolling update that brings it, they are told what they did before.
+The second has all CAs that a member may present, and the mode of clients. While a running pod lacks the
+certificate, as in the rolling update that brings it, that mode requires no TLS.
 """
 import base64
 import re
@@ -52,7 +52,7 @@ class Certificates:
         if stored is not None and server_certificate.serves(stored, self.hosts):
             self.certificate = stored
             return
-        # an emptied key is a person's request for a new one
+        # an emptied key is the documented request for a new one
         if stored is not None or not self.certificate:
             self.certificate = server_certificate.issue(self.name, self.hosts)
             self.overlap_until = time.monotonic() + OVERLAP_SECONDS

@@ -69,7 +69,9 @@ export const idOf = ({ kind, metadata }: any): string => `${kind}/${metadata.nam
 /** An object, and the Secrets that are created for it in the cluster. */
 function provides(object: any): string[] {
   const secrets = ['ExternalSecret', 'Certificate'].includes(object.kind) ? [object.metadata] : JSON.parse(object.data?.['secrets.json'] ?? '[]');
-  return [idOf(object), ...secrets.map(({ name }: any) => `Secret/${name}`)];
+  const { certificate } = JSON.parse(object.data?.['want.json'] ?? '{}');
+  const ofController = certificate ? [certificate.secretName, certificate.authority] : [];
+  return [idOf(object), ...[...secrets.map(({ name }: any) => name), ...ofController].map((name) => `Secret/${name}`)];
 }
 
 const KINDS: [RegExp, string][] = [[/^configMap(Ref|KeyRef)?$/, 'ConfigMap'], [/^secret(Ref|KeyRef)?$/, 'Secret'], [/^persistentVolumeClaim$/, 'PersistentVolumeClaim']];

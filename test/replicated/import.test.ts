@@ -63,7 +63,7 @@ describe('an import', () => {
       expect(parameters.sslmode).toBe('verify-full');
       expect(objectOf(chart, 'Certificate', name).spec.dnsNames).toContain(parameters.host);
       expect(volumes.find((one: any) => one.name === mount.name).projected.sources)
-        .toContainEqual({ secret: { name, items: [{ key: 'ca.crt', path: 'ca.crt' }] } });
+        .toContainEqual({ secret: { name: name.replace('server-tls', 'generated-ca'), items: [{ key: `with-${name}.crt`, path: 'ca.crt' }] } });
     }
   });
 
@@ -93,7 +93,8 @@ describe('an import', () => {
 
     expect(JSON.parse(command.at(-1)).databases[0].source.parameters).toEqual({ host: 'old-primary', dbname: 'old', user: 'postgres' });
     const sources = volumes.flatMap(({ projected }: any) => projected?.sources ?? []);
-    expect(sources.flatMap(({ secret }: any) => secret?.name ?? []).sort()).toEqual(['old-system', 'orders-system']);
+    expect([...new Set(sources.flatMap(({ secret }: any) => secret?.name ?? []))].sort())
+      .toEqual(['old-generated-ca', 'old-system', 'orders-generated-ca', 'orders-system']);
   });
 
   test.each([['a Connection', () => rds(), 'rds'], ['CloudNativePG', (chart: Chart) => anOperatorDatabase(chart, {}, 'old'), 'old-app']])(

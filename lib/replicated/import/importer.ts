@@ -61,7 +61,7 @@ export class Importer extends Construct {
     const { sources, cutOver, offline } = cluster.dataImport!;
     const { parameters, localeProps } = cluster.engine._postgres!();
     const server = (folder: string, dbname: string, own?: Cluster) =>
-      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { host: addressOf(own).service, user: spec.superuser } } });
+      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { ...addressAndTls(own), user: spec.superuser } } });
     const usersOf = (name: string): string[] => logins.filter(({ database }) => database === name).map(({ username }) => username);
     return {
       name: cluster.name,
@@ -89,14 +89,20 @@ export class Importer extends Construct {
   }
 
   /** Mounts the password, and what verifies the members. */
-  private connectAsSuperuser(workload: StatelessWorkload, connection: Connection, volume: string, { systemSecret }: Cluster): void {
+  private connectAsSuperuser(workload: StatelessWorkload, connection: Connection, volume: string, { systemSecret, spec }: Cluster): void {
     const file = (name: string, entry: string, path: string) => ({ secret: { name, items: [{ key: entry, path }] } });
     const { secret, key } = connection._resolve(new Check(this), this).facts!.authority!;
-    const sources = [file(systemSecret, this.spec.passwordKey, 'password'), file(secret, key, CA_CERTIFICATE), file(secret, VERIFICATION, 'sslmode')];
+    const mode = spec.verifyingClientUri === undefined ? [file(secret, VERIFICATION, 'sslmode')] : [];
+    const sources = [file(systemSecret, this.spec.passwordKey, 'password'), file(secret, key, CA_CERTIFICATE), ...mode];
     const mount = { volume: `${volume}-login`, path: `${SERVICE_BINDING_ROOT}/${volume}`, readOnly: true };
     workload.connectTo(connection, { networkOnly: true });
     workload.pod.addVolume({ name: mount.volume, projected: { sources, defaultMode: 0o440 } }, mount);
   }
+}
+
+/** The CA of cert-manager signs other certificates too, so the name counts. Any other mode is mounted. */
+function addressAndTls(cluster: Cluster): object {
+  return { host: addressOf(cluster).service, sslmode: cluster.spec.verifyingClientUri && 'verify-full' };
 }
 
 function sourceFolder(index: number): string {

@@ -42,10 +42,10 @@ describe('plugins', () => {
     expect(ports.map(({ port }: any) => port)).toEqual([5672, 61613, 15674]);
   });
 
-  test('have no listener without TLS if there is a certificate', () => {
+  test('have no listener without TLS, except that of the members\' scripts, if there is a certificate', () => {
     const tls = ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']));
     expect(files({ tls, protocols: [RabbitmqProtocol.WEB_MQTT] })['rabbitmq.conf'].match(/.*tcp.*/g))
-      .toEqual(['listeners.tcp = none', 'web_mqtt.tcp.listener = none', 'mqtt.listeners.tcp = none']);
+      .toEqual(['listeners.tcp = none', 'web_mqtt.tcp.listener = none', 'mqtt.listeners.tcp = none', 'management.tcp.port = 15672']);
   });
 });
 

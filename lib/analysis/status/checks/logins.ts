@@ -83,8 +83,9 @@ function reachesOneServer(context: ContainerContext): boolean {
 
 /** Explains a server that has said that it demands TLS. */
 export function needsTls({ context, nearby, server, login }: Refusal): Solution[] {
-  // then the error is of another server
-  if (server.entries.sslmode === 'disable') {
+  // then the error is of another server. PostgreSQL without `tls` has its mode in a Secret
+  const { sslmode = server.type === 'postgresql' && server.declared ? 'disable' : undefined } = server.entries;
+  if (server.isConnected && sslmode === 'disable') {
     return [];
   }
   // libpq tries again without TLS after any failure with it, and reports both attempts

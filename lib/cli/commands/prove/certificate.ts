@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
+import { generatedSecretNames } from '../../../analysis/updates';
 import { moved } from './isolated-copy';
 
 /**
@@ -26,7 +27,8 @@ export function certificatesFor(
   return [{ ...copy, spec: { ...copy.spec, dnsNames } }];
 }
 
-/** Returns the names of the Secrets that cert-manager creates for some objects. */
+/** Returns the names of the Secrets that cert-manager, the Job and the controller create for some objects. */
 export function issuedSecrets(objects: KubeObject[]): string[] {
-  return objects.filter(({ kind }) => kind === 'Certificate').map(({ spec }) => spec.secretName);
+  return objects.flatMap((object) =>
+    object.kind === 'Certificate' ? object.spec.secretName : generatedSecretNames(object));
 }

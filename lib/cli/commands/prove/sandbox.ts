@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { Instance, partOf, wantOf } from '../../databases';
+import { Instance, partOf } from '../../databases';
 import { KubectlCall, Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { issuedSecrets } from './certificate';
@@ -124,8 +124,7 @@ export class Sandbox {
     if (this.state === 'created') {
       return this.remove('namespace', this.namespace);
     }
-    const secrets = [...wantOf(this.instance).secrets.map(({ name }: any) => name), ...issuedSecrets(this.objects)];
-    const generated = [`configmap/${this.instance.name}-founded`, ...secrets.map((name) => `secret/${name}`)];
+    const generated = [`configmap/${this.instance.name}-founded`, ...issuedSecrets(this.objects).map((name) => `secret/${name}`)];
     return [
       ...await this.remove('persistentvolumeclaims,configmaps,services', selector),
       ...await this.remove(...this.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`), ...generated, `configmap/${LOCK}`),

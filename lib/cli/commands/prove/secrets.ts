@@ -15,7 +15,6 @@ export function suppliedObjects(instance: Instance, given: KubeObject[], namespa
     'ConfigMap kube-root-ca.crt',
     ...[...instance.objects, ...given].map(({ kind, metadata }) => `${kind} ${metadata.name}`),
     ...issuedSecrets(instance.objects).map((name) => `Secret ${name}`),
-    ...wantOf(instance).secrets.map(({ name }: any) => `Secret ${name}`),
   ]);
   const random = [...randomCredentials(instance)].filter(([name]) => !known.has(`Secret ${name}`));
   random.forEach(([name]) => known.add(`Secret ${name}`));

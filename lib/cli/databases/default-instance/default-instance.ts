@@ -19,6 +19,7 @@ export function defaultInstance(product: string, namespace: string, options: Def
   // the command line has no way to acknowledge a warning about its store
   PatternDefaults.of(chart).set({ strict: false });
   PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');
+  PatternDefaults.of(chart).acknowledge('unencrypted-backup', 'it only lists backups');
   const { backup, image } = options;
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {

@@ -63,7 +63,9 @@ describeWithPython('a pod has exactly the modules that its entry points import',
     test.each(sampleOf(volumesOf(objects()), 7))('in $workload', ({ workload, files, named }) => {
       const { missing, unused } = importAll(files);
       // Valkey's agent passes its `Member` to the hook
-      const isNeeded = (statement: string) => !isOff.test(statement) && !(workload === 'valkey' && statement === 'from member import Member');
+      const isNeeded = (statement: string) => !isOff.test(statement) && !(workload === 'valkey' && statement === 'from member import Member')
+        // only PostgreSQL has a generated certificate without `tls`
+        && !(/import Certificates/.test(statement) && !files['engine.py']?.includes('postgresql'));
 
       expect(missing.filter(isNeeded)).toEqual([]);
       expect(unused).toEqual([]);

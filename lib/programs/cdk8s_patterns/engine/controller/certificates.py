@@ -100,7 +100,7 @@ class Certificates:
             'metadata': {'name': name, 'annotations': self.config['annotations']},
             'data': {key: base64.b64encode(value.encode()).decode() for key, value in entries.items()},
         }
-        path = self.store.path(name) + '?fieldManager=certificates&force=true'
+        path = '/api/v1/namespaces/%s/secrets/%s?fieldManager=certificates&force=true' % (self.store.namespace, name)
         self.call('PATCH', path, secret, 'application/apply-patch+yaml')
         logger.info('wrote the Secret %s' % name)
 

@@ -19,6 +19,11 @@ const DELIBERATE = [
   /Deployment [\w-]+: progressDeadlineSeconds was 300, and is 315$/,
   // Valkey is backed up each hour
   /CronJob jobs-backup: schedule was "0 2 \* \* \*", and is "0 \* \* \* \*"$/,
+  // PostgreSQL's controller creates a certificate, which clients verify
+  /Secret [\w-]+-generated-(ca|tls): [\w.-]+ is required/,
+  /(file \/bindings\/[\w-]+\/sslmode|variable PGSSLMODE) was "disable", and is ("require"|.*-generated-ca)/,
+  /file \S+\/ca\.crt was "Secret ledger-server-tls: ca\.crt", and is "Secret ledger-generated-ca: /,
+  /variable SPRING_DATASOURCE_URL was "jdbc:[^?"]*", and is "jdbc:[^?"]*\?sslmode=/,
   // with Traefik, a path no longer matches those that only begin like it
   /Ingress (search|alertmanager): rules was /,
 ];

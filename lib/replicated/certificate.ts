@@ -8,15 +8,15 @@ import { usesTls } from '../pod';
 import { emitCertificate } from '../pod/config';
 import { NO_PRUNING, Permission, ScrapeTls, headlessName, memberNames } from '../workload';
 import type { Cluster } from './cluster';
-import { poolerName } from './pooler';
+
+/** The suffixes of Services that a prop can add later, by product. */
+const OPTIONAL_SERVICES = new Map([['postgresql', ['pooler']], ['rabbitmq', ['management']]]);
 
 /** Returns the Services that a cluster has or can get, so that a scale-up or a pooler needs no new certificate. */
 export function certifiedServices({ name, engine, spec }: Cluster): string[] {
-  const pooler = poolerName({ name, engine });
-  const suffixes = [...spec.endpoints.map(({ suffix }) => suffix), ...engine.product === 'rabbitmq' ? ['management'] : []];
+  const suffixes = [...spec.endpoints.map(({ suffix }) => suffix), ...OPTIONAL_SERVICES.get(engine.product) ?? []];
   return [
     ...[...new Set(suffixes)].map((suffix) => `${name}-${suffix}`),
-    ...pooler === undefined ? [] : [pooler],
     ...spec.memberServicePorts === undefined ? [] : memberNames(name, MOST_MEMBERS),
     `*.${headlessName(name)}`,
   ];

@@ -3,11 +3,10 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { posix } from 'path';
 import { sizeQuantity } from '../core';
-import { ContainerKind, resolveResources } from '../pod';
+import { ContainerKind, HelperOptions, Mount, resolveResources } from '../pod';
 import {
   BindingContent, BindingOfClient, ResolvedTarget, SERVICE_BINDING_ROOT, VERIFICATION, bindingName, mountedCaFile,
 } from '../pod/network';
-import type { BoundPod } from './connector';
 import { pythonOf } from './tools-image';
 
 /** Its request is its limit, which keeps the QoS class of the pod. */
@@ -28,6 +27,14 @@ const [MODE, OF_LIBPQ, OF_NODE] = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_
 /** postgres.js 3 reads only this name of the mode. */
 const MODE_ALIAS = 'PGSSL';
 
+/** What `ServerTrust` needs of a pod template. */
+export interface TrustingPod {
+  addVolume(volume: k8s.Volume, mount?: Mount): void;
+  addHelper(helper: HelperOptions): void;
+  /** Changes the spec whenever it is rendered. */
+  adjust(change: (spec: k8s.PodSpec) => k8s.PodSpec): void;
+}
+
 /**
  * Makes the drivers in a pod verify PostgreSQL. No query of a URI suits all of them, but variables do. They apply
  * to the whole process, so they depend on all its connections, and are added when the pod is rendered.
@@ -43,7 +50,7 @@ export class ServerTrust {
   private hasBundle = false;
   private hasJoiner = false;
 
-  public constructor(private readonly owner: Construct, private readonly pod: BoundPod) {
+  public constructor(private readonly owner: Construct, private readonly pod: TrustingPod) {
     pod.adjust((spec) => this.addTo(spec));
   }
 

@@ -32,7 +32,8 @@ function render({ create }: Variants, props: Props, wantFile: string): object {
   const rulesOf = ({ spec }: any) => all('RoleBinding')
     .filter(({ subjects }) => subjects.some(({ name }: any) => name === spec.template.spec.serviceAccountName))
     .flatMap(({ roleRef }) => all('Role').find(({ metadata }) => metadata.name === roleRef.name).rules);
-  writeFileSync(wantFile, JSON.stringify(JSON.parse(files['want.json'])));
+  // the models have no TLS
+  writeFileSync(wantFile, JSON.stringify({ ...JSON.parse(files['want.json']), certificate: undefined }));
   return {
     props,
     statefulSet,

@@ -65,7 +65,9 @@ describe('a Migration', () => {
     const mounts = jobOf(chart).spec.template.spec.initContainers
       .map(({ volumeMounts }: any) => volumeMounts.map(({ name }: any) => name).sort());
 
-    expect(mounts).toEqual([['await-servers', 'await-servers-token', 'tmp'], ['binding-orders', 'ca-orders-generated-ca', 'passwd', 'tmp']]);
+    expect(mounts).toEqual([
+      ['await-servers', 'await-servers-token', 'tmp'], ['binding-orders', 'ca-orders-generated-ca', 'passwd', 'tmp'],
+    ]);
   });
 
   test.each<[string, Connect, object[]]>([

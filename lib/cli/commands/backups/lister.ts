@@ -52,7 +52,8 @@ function memoryOf(resources: any): number {
 /** Without the scratch volume, which is as large as the data, and the CAs of members, which may be gone. */
 function programOf(cronJob: KubeObject): Pick<Lister, 'command' | 'resources' | 'mounts' | 'volumes'> {
   const { containers: [{ command, args = [], resources, volumeMounts }], volumes: all } = podTemplateOf(cronJob).spec;
-  const needed = all.filter(({ ephemeral, secret }: any) => !ephemeral && !secret?.secretName.endsWith('-generated-ca'));
+  const needed = all.filter(({ ephemeral, secret }: any) =>
+    !ephemeral && !secret?.secretName.endsWith('-generated-ca'));
   const mounts = volumeMounts.filter((mount: any) => needed.some(({ name }: any) => name === mount.name));
   const volumes = all.filter(({ name }: any) => mounts.some((mount: any) => mount.name === name));
   return { command: [...command, ...args], resources, mounts, volumes };

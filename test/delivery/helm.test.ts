@@ -55,8 +55,9 @@ withHelm('helm template', () => {
     const earlier = hooks.filter((hook) => weightOf(hook) < weightOf(job)).map(idOf);
     expect([...earlier, idOf(job)].sort()).toEqual(objects.filter(({ metadata }) => metadata.name.startsWith('migrate')).map(idOf).sort());
     expect(earlier).toContain('NetworkPolicy/migrate-to-orders');
-    // the database generates its Secret once
-    expect(needsOf(job.spec.template.spec).filter((name) => !earlier.includes(name))).toEqual([expect.stringMatching(/^Secret\/orders/)]);
+    // the database generates its Secrets once
+    expect([...new Set(needsOf(job.spec.template.spec))].filter((name) => !earlier.includes(name)).sort())
+      .toEqual(['Secret/orders-db-orders', 'Secret/orders-generated-ca']);
   });
 });
 

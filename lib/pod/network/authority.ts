@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { Slot, pickBy } from '../../core';
-import { BindingContent, CA_CERTIFICATE, mountedCaFile } from './binding';
+import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 
 /** The key that has `verify-ca` once all servers present a certificate, and `prefer` before. */
 export const VERIFICATION = 'verification';
@@ -13,19 +13,28 @@ export function offersTls({ authority, entries }: BindingContent): boolean {
   return authority !== undefined && entries.sslmode === 'disable';
 }
 
+/** Returns the entries that come from the Secret with the server's CAs, if it has one. */
+export function authorityEntries(facts: BindingContent): SecretEntries | undefined {
+  const { authority } = facts;
+  return authority && {
+    name: authority.secret,
+    keys: { [CA_CERTIFICATE]: authority.key, ...offersTls(facts) && { sslmode: 'sslmode' } },
+  };
+}
+
 /** Returns a binding as a client gets it: with the CAs from the server's controller, unless its template is fixed. */
 export function bindingFor(client: Construct, facts: BindingContent): BindingContent {
-  const { authority, entries, secrets, mountedCa } = facts;
+  const { entries, secrets, mountedCa } = facts;
+  const authority = authorityEntries(facts);
   if (authority === undefined || HAS_FIXED_TEMPLATE.get(client)) {
     return { ...facts, authority: undefined };
   }
   // URIs have the path of the declared certificate's CA
-  const folder = mountedCa ?? authority.secret;
-  const keys = { [CA_CERTIFICATE]: authority.key, ...offersTls(facts) && { sslmode: 'sslmode' } };
+  const folder = mountedCa ?? authority.name;
   return {
     ...facts,
     mountedCa: folder,
-    entries: { ...pickBy(entries, (entry) => !(entry in keys)), 'ca-file': mountedCaFile(folder) },
-    secrets: [...secrets.filter(({ name }) => name !== mountedCa), { name: authority.secret, keys }],
+    entries: { ...pickBy(entries, (entry) => !(entry in authority.keys)), 'ca-file': mountedCaFile(folder) },
+    secrets: [...secrets.filter(({ name }) => name !== mountedCa), authority],
   };
 }

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { Check, atSynthesis, pickBy, quote, warnNow } from '../../core';
 import { Kube, emit } from '../../core/manifest';
 import { FileSource, emitFiles, knownKeys } from '../config';
-import { offersTls } from './authority';
+import { authorityEntries } from './authority';
 import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 import { derivedEntries } from './derived-entries';
 import { externalBinding } from './external/binding-options';
@@ -110,9 +110,9 @@ interface Offer extends Pick<BindingContent, 'entries' | 'secrets'> {
   readonly authority?: SecretEntries;
 }
 
-/** The Secret with the CA also has the server's private key, so the client brings its own copy of the CA. */
+/** The Secret of a declared certificate also has the server's private key, so the offer leaves it out. */
 function offerOf(facts: BindingContent): Offer {
-  const { mountedCa, server, authority } = facts;
+  const { mountedCa, server } = facts;
   // a generated URI has the path of the CA in the owner's pods
   const isKept = (entry: string): boolean => server === undefined || entry !== 'uri';
   const secrets = facts.secrets.map(({ name, keys }) => ({ name, keys: pickBy(keys, isKept) }));
@@ -121,9 +121,6 @@ function offerOf(facts: BindingContent): Offer {
   const [entries, templates] = [facts.entries, derivedEntries({ ...facts, secrets }, FOLDER)]
     .map((texts) => Object.fromEntries(Object.entries(texts).map(([entry, text]) => [entry, moved(text)])));
   const readable = secrets.filter(({ name }) => name !== mountedCa);
-  const keys = authority && { [CA_CERTIFICATE]: authority.key, ...offersTls(facts) && { sslmode: 'sslmode' } };
-  return {
-    entries, templates, secrets: readable, needsCa: mountedCa !== undefined,
-    ...authority && { authority: { name: authority.secret, keys: keys! } },
-  };
+  const authority = authorityEntries(facts);
+  return { entries, templates, secrets: readable, needsCa: mountedCa !== undefined, authority };
 }

@@ -95,7 +95,8 @@ interface Server {
   /** The memory of one member. */
   readonly memory: Size;
   /** Whether members fall back to the previous value of a parameter that the server rejects. */
-  readonly hasFallback?: boolean;}
+  readonly hasFallback?: boolean;
+}
 
 /** Reports a problem with parameters unless the condition holds. */
 type Report = (holds: boolean, message: string) => void;

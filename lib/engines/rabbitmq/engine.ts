@@ -1,10 +1,8 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, Durability, EngineSpec, GeneratedCertificate, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames,
-  checkServerTls,
-  checkedInterpreter,
-  AccountReach,
+  BuiltInEngine, ClusterFacts, Durability, EngineSpec, GeneratedCertificate, STARTS_WITHIN_A_DAY, ServerTls,
+  AccountReach, checkMinimum, checkReservedNames, checkServerTls, checkedInterpreter,
 } from '..';
 import { FileSource, PodField, Variable, scriptsIn } from '../../pod/config';
 import { checkClientStores } from '../../backup';

@@ -58,7 +58,7 @@ const WITHOUT_PREVIEWS: [RegExp, string][] = [
   [/ {6}- name: Deploy the preview[^]*/, ''],
 ];
 
-/** The three objects after the Namespace need only its administrator, who may bind the ClusterRole admin. */
+/** The three objects after the Namespace need only its administrator, which can bind the ClusterRole admin. */
 function withinNamespace(accounts: string, name: string): string {
   const own = accounts.split('\n---\n').slice(1, 4).join('\n---\n');
   const usage = '# The account of CI. Apply this folder with kubectl apply -f ci.';

@@ -1,5 +1,5 @@
-// A new row with an old key looks like a changed one, and rows change all the time. So the copy tells them apart by the
-// columns that differ, which it knows from `cdk8s_marks`: a short digest of each live value of a parent table.
+// A new row with an old key looks like a changed one, and rows change all the time. So the copy distinguishes them by
+// the columns that differ, which it knows from `cdk8s_marks`: a short digest of each live value of a parent table.
 import { Dialect, MARK_LENGTH } from './dialect';
 import { harmNote } from './notes';
 import { ColumnPair, Target, storedColumns } from './plan';

@@ -18,9 +18,12 @@ export function defaultInstance(product: string, namespace: string, options: Def
   const chart = new Chart(new App(), 'prove', { namespace });
   // the command line has no way to acknowledge a warning about its store
   PatternDefaults.of(chart).set({ strict: false });
-  PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');
-  PatternDefaults.of(chart).acknowledge('unencrypted-backup', 'it only lists backups');
   const { backup, image } = options;
+  if (backup === undefined) {
+    PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');
+  } else {
+    PatternDefaults.of(chart).acknowledge('unencrypted-backup', 'it only lists backups');
+  }
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {
     const engine = BrokerEngine.rabbitmq({ version: constantFor(image, RabbitmqVersion.V4_3) });

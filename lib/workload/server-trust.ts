@@ -4,9 +4,12 @@ import type { Construct } from 'constructs';
 import { posix } from 'path';
 import { sizeQuantity } from '../core';
 import { ContainerKind, HelperOptions, Mount, resolveResources } from '../pod';
+import { knownKeys } from '../pod/config';
 import {
-  BindingContent, BindingOfClient, ResolvedTarget, SERVICE_BINDING_ROOT, VERIFICATION, bindingName, mountedCaFile,
+  BindingContent, BindingOfClient, NetworkPolicy, ResolvedTarget, SERVICE_BINDING_ROOT, VERIFICATION, bindingName,
+  mountedCaFile,
 } from '../pod/network';
+import { allowsOtherPostgresql, isOtherPostgresql } from './other-postgresql';
 import { pythonOf } from './tools-image';
 
 /** Its request is its limit, which keeps the QoS class of the pod. */
@@ -21,8 +24,6 @@ const JOIN = [
   'bundle, *files = map(pathlib.Path, sys.argv[1:])',
   'bundle.write_text("\\n".join(file.read_text() for file in files))',
 ].join('\n');
-/** The ports of PostgreSQL and PgBouncer. */
-const POSTGRESQL_PORTS = [5432, 6432];
 const [MODE, OF_LIBPQ, OF_NODE] = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS'];
 /** postgres.js 3 reads only this name of the mode. */
 const MODE_ALIAS = 'PGSSL';
@@ -50,15 +51,15 @@ export class ServerTrust {
   private hasBundle = false;
   private hasJoiner = false;
 
-  public constructor(private readonly owner: Construct, private readonly pod: TrustingPod) {
+  public constructor(
+    private readonly owner: Construct, private readonly pod: TrustingPod, private readonly policy: NetworkPolicy,
+  ) {
     pod.adjust((spec) => this.addTo(spec));
   }
 
   /** Records a destination. The variables would lock the pod out of a PostgreSQL with another CA, or without TLS. */
-  public addTarget({ facts, ports }: ResolvedTarget): void {
-    const isPostgres = facts?.entries.type === 'postgresql'
-      || ports.some(({ port }) => POSTGRESQL_PORTS.includes(port as number));
-    this.hasOtherPostgres ||= isPostgres && facts?.authority === undefined;
+  public addTarget(target: ResolvedTarget): void {
+    this.hasOtherPostgres ||= isOtherPostgresql(target);
   }
 
   public addBinding(binding: BindingOfClient): void {
@@ -108,7 +109,7 @@ export class ServerTrust {
       if (fetcher !== undefined && container.name === `bind-${fetcher.folder}`) {
         return [extended(container, mounts, [BUNDLE])];
       }
-      return [isClient(container) ? { ...container, env: this.verifying(container.env!, fetcher) } : container];
+      return [isClient(container) ? { ...container, env: this.verifying(container, fetcher) } : container];
     };
     const initContainers = spec.initContainers?.flatMap(adjusted);
     return { ...spec, ...initContainers && { initContainers }, containers: spec.containers.flatMap(adjusted) };
@@ -124,20 +125,23 @@ export class ServerTrust {
   }
 
   /** Returns the variables of a container, with those that it doesn't set itself. */
-  private verifying(own: k8s.EnvVar[], fetcher?: BindingOfClient): k8s.EnvVar[] {
+  private verifying({ env: own = [], envFrom = [] }: k8s.Container, fetcher?: BindingOfClient): k8s.EnvVar[] {
+    const ofSecrets = envFrom.flatMap(({ prefix = '', secretRef }) =>
+      [...secretRef ? knownKeys(this.owner, secretRef.name!) : []].map((key) => ({ name: prefix + key })));
+    const stated: k8s.EnvVar[] = [...own, ...ofSecrets];
     const first = this.databases.map(({ facts }) => facts).sort((a, b) => a.mountedCa! < b.mountedCa! ? -1 : 1)[0];
     const file = this.hasBundle ? BUNDLE : mountedCaFile(first.mountedCa!);
     const files = [OF_LIBPQ, OF_NODE].map((name) => ({ name, value: file }));
     const all = fetcher === undefined
       ? [fromSecret(MODE, first.authority!.secret, MODE, true), ...files]
       : [MODE, OF_LIBPQ, OF_NODE].map((name) => fromSecret(name, bindingName(fetcher), name, true));
-    const roots = own.filter(({ name }) => name === OF_LIBPQ || name === OF_NODE);
+    const roots = stated.filter(({ name }) => name === OF_LIBPQ || name === OF_NODE);
     // the bundle has the CA of any other connection too
     const isMounted = ({ value }: k8s.EnvVar): boolean => value?.startsWith(`${CA_ROOT}/`) ?? false;
     const kept = own.map((one) => roots.includes(one) && isMounted(one) ? { name: one.name, value: file } : one);
     const excluded = [
-      ...own.map(({ name }) => name),
-      ...this.hasOtherPostgres ? [MODE, OF_LIBPQ] : [],
+      ...stated.map(({ name }) => name),
+      ...this.hasOtherPostgres || allowsOtherPostgresql(this.policy) ? [MODE, OF_LIBPQ] : [],
       ...roots.every(isMounted) ? [] : [MODE],
     ];
     const added = all.filter(({ name }) => !excluded.includes(name));

@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import {
-  AppSecret, Connection, DatabaseEngine, ForeignWorkload, MysqlVersion, PatternDefaults, Peer, PostgresSslMode,
-  PostgresVersion, ServerTls,
+  AppSecret, Connection, DatabaseEngine, EnvFrom, ForeignWorkload, MysqlVersion, PatternDefaults, Peer,
+  PostgresSslMode, PostgresVersion, ServerTls,
 } from '../../lib';
 import {
   aBroker, aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, filesOf, objectOf, objectsOf, rabbitmq, valkey,
@@ -101,6 +101,8 @@ describe('an app that connects to PostgreSQL', () => {
       sslMode: PostgresSslMode.REQUIRE, secret: AppSecret.existing('managed', ['username', 'password']),
     }),
     'a bare port': () => Connection.external({ host: 'db.example.com', cidrs: ['10.0.0.0/24'], ports: [5432] }),
+    'a port that its host has assigned': () =>
+      Connection.external({ host: 'db.example.com', cidrs: ['10.0.0.0/24'], ports: [25060] }),
     'CloudNativePG': (chart: Chart) => anOperatorDatabase(chart, {}, 'stock'),
   }))('isn\'t locked out of %s by variables of libpq', (_, other) => {
     const chart = aChart();
@@ -109,6 +111,29 @@ describe('an app that connects to PostgreSQL', () => {
     app.connectTo(other(chart));
 
     expect(variables(chart)).toEqual({ NODE_EXTRA_CA_CERTS: CA_FILE });
+  });
+
+  test.each([
+    [[443, 587, 3306, 9200], verifying(CA_FILE)],
+    ...[5432, 5433, 6432, 6543, 25060].map((port) => [[443, port], { NODE_EXTRA_CA_CERTS: CA_FILE }]),
+  ])('that may reach the ports %j gets %j', (ports: any, expected) => {
+    const chart = aChart();
+    const app = aWebApp(chart);
+    app.connectTo(aDatabase(chart));
+    app.networkPolicy.allowTo(Peer.internet(), ports);
+
+    expect(variables(chart)).toEqual(expected);
+  });
+
+  test.each([
+    ['SECRET_KEY', verifying(CA_FILE)],
+    ['PGSSLMODE', { PGSSLROOTCERT: CA_FILE, NODE_EXTRA_CA_CERTS: CA_FILE }],
+    ['NODE_EXTRA_CA_CERTS', { PGSSLROOTCERT: CA_FILE }],
+  ])('keeps the key %s of a Secret in envFrom', (key, added) => {
+    const chart = aChart();
+    aWebApp(chart, { envFrom: [EnvFrom.secret(AppSecret.existing('settings', [key]))] }).connectTo(aDatabase(chart));
+
+    expect(variables(chart)).toEqual(added);
   });
 
   test.each([

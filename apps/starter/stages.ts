@@ -78,8 +78,8 @@ function production(
       storage,
       backup,
     },
-    // To encrypt the connections to the database, add this line before the first deploy.
-    // tls: ServerTls.certManager('internal'),
+    // Connections to PostgreSQL are encrypted. Add this line to refuse each client that doesn't use TLS.
+    // tls: ServerTls.generated(),
   };
 }
 

@@ -63,7 +63,7 @@ describe('the project of init', () => {
   test('is quiet with the choices of its comments too', async () => {
     const project = withChoices(await newProject(`--profile=eks ${ENFORCED}`));
     const { production } = stagesOf(project, { STAGE: 'production' });
-    expect(production.filter(({ kind }) => kind === 'Certificate')).toHaveLength(1);
+    expect(JSON.stringify(production)).toContain('hostssl all all');
   });
 
   test.each(['generic', 'aks', 'eks'])('acknowledges on request that %s ignores NetworkPolicies', async (profile) => {

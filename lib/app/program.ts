@@ -11,9 +11,11 @@ import {
   withMemoryOf, zonesOf,
 } from '../pod';
 import { HAS_FIXED_TEMPLATE, NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
-import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, TMP_SIZE, checkAdoptedPods } from '../workload';
+import { SHARES_FOLDERS } from '../pod/storage';
+import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, ResolvedScale, TMP_SIZE, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
 import { GROW_TMP } from './exposure';
+import { keepOnNodeOf } from './folder-node';
 import { reviewPod } from './pod-review';
 import { checkProcessProps, checkReferences, warnOfContainers } from './program-checks';
 import type { ProgramProps } from './program-props';
@@ -29,6 +31,8 @@ export interface ProgramRole {
   readonly preStopSleep: Duration;
   /** Whether recreated pods keep their names, as in a StatefulSet. */
   readonly hasStableNames?: boolean;
+  /** Whether other pods may use its folders at the same time. */
+  readonly sharesFolders?: boolean;
   /** Whether it is a `OneOffJob`, whose ConfigMap names and requests are part of the name of its Job. */
   readonly isOneOff?: boolean;
   /** Whether its whole template has the stored format of a `OneOffJob`, which would run again with another. */
@@ -83,6 +87,7 @@ export class Program {
     const name = this.name = props.name ?? id;
     WORKLOAD_NAME.set(scope, name);
     HAS_FIXED_TEMPLATE.set(scope, role.keepsTemplate === true);
+    SHARES_FOLDERS.set(scope, role.sharesFolders === true);
     const labels = this.labels = this.attempt(() => this.resolveLabels()).ifValid ?? new Labels(scope, PLACEHOLDER.labels);
     const plain = this.plain = this.attempt(() => new PlainText(check, props.noSecrets ?? {})).ifValid
       ?? PlainText.withoutReasons(check, props.noSecrets);
@@ -138,11 +143,21 @@ export class Program {
   }
 
   /** Rejects a second pod if a volume is exclusive: on another node, that pod would never start. */
-  public checkPods(maxPods: number, { recreates }: ResolvedRollout): void {
-    this.check.that(this.exclusiveVolume === undefined || maxPods < 2,
-      `${this.exclusiveVolume} can be mounted on only one node at a time, but there can be several pods: make it shared, give replicas: 1, or use StatefulApp with Volume.perPod(), which gives each pod its own volume`);
-    this.check.that(this.exclusiveVolume === undefined || recreates,
-      `${this.exclusiveVolume} can be mounted on only one node at a time, so a rolling update would never finish: give rollout: Rollout.recreate(), or make it shared`);
+  public checkPods(maxPods: number, { recreates }: ResolvedRollout, maxUnavailable?: number): void {
+    const { check, exclusiveVolume, volumes: { folders } } = this;
+    check.that(exclusiveVolume === undefined || maxPods < 2, recreates && folders.length > 0
+      ? `${exclusiveVolume} is for one pod, because of Rollout.recreate(), but there can be several: `
+        + 'give replicas: 1, or leave rollout out if the pods can share their files'
+      : `${exclusiveVolume} can be mounted on only one node at a time, but there can be several pods: make it shared, give replicas: 1, or use StatefulApp with Volume.perPod(), which gives each pod its own volume`);
+    check.that(exclusiveVolume === undefined || recreates,
+      `${exclusiveVolume} can be mounted on only one node at a time, so a rolling update would never finish: give rollout: Rollout.recreate(), or make it shared`);
+    check.that(maxUnavailable === undefined || !this.movesAsOne, () => `maxUnavailable is ${maxUnavailable}, but the pods `
+      + `of the folder ${folders[0].name} can only leave their node together: leave it out, or make the folder shared`);
+  }
+
+  /** Returns `maxUnavailable` of the PodDisruptionBudget. A pod that a drain had to spare would keep all others on its node. */
+  public disruptions(scale: ResolvedScale): number | string | undefined {
+    return scale.disruptions !== undefined && this.movesAsOne ? '100%' : scale.disruptions;
   }
 
   /** Returns the props of the workload, with these ports and probes. Completes the check for secrets, so call it last. */
@@ -208,6 +223,7 @@ export class Program {
       volumes: new Map(this.mounts.get().map((mount) => [mount.path, this.volumes.sourceOf(mount)])),
     });
     this.letTmpGrow(workload);
+    keepOnNodeOf(this.scope, ApiObject.of(workload), this.volumes.folders, this.keepsTemplate);
     const helpers = this.helpers.get().map(({ options }) => options.name);
     completePods(this.scope, ApiObject.of(workload), {
       containers: this.role.container ? helpers : [this.containerName, ...helpers],
@@ -227,6 +243,11 @@ export class Program {
   /** The name of the main container. */
   public get containerName(): string {
     return this.role.adopted?.containerName ?? this.name;
+  }
+
+  /** Whether its pods share a folder on one node. */
+  private get movesAsOne(): boolean {
+    return this.volumes.folders.length > 0 && this.exclusiveVolume === undefined;
   }
 
   private attempt<T>(step: () => T): Attempt<T> {

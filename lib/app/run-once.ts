@@ -41,7 +41,8 @@ const NO_PROBES: ResolvedHealth = { startSeconds: 0, exemptions: [] };
 export function resolveJob(scope: Construct, id: string, props: JobProps, role: JobRole = {}): ResolvedJob {
   const check = new Check(scope);
   const program = new Program(scope, id, props, {
-    component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), ...role,
+    component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), sharesFolders: true,
+    ...role,
   });
   const { deadline = role.deadline, retries = 0, keepFor } = props;
   const [, deadlineSeconds, keepForSeconds, policy] = check.all(

@@ -167,6 +167,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     const props = check.constructProps(given, 'StatelessWebAppProps', new.target !== StatelessWebApp);
     const program = new Program(this, id, props, {
       component: 'web', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: PRE_STOP_SLEEP, adopted: props.adopt, container: this._container,
+      sharesFolders: !Rollout._recreates(props.rollout),
     });
     const { service, health, rollout, scale } = checkWebApp(this, props, program);
     this.name = program.name;
@@ -180,7 +181,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
       exemptions: [...health.exemptions, ...scaleExemptions(scale)],
       rollout,
       replicas: scale.replicas,
-      disruptions: scale.disruptions,
+      disruptions: program.disruptions(scale),
     });
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
@@ -275,7 +276,7 @@ function checkWebApp(app: Construct, props: StatelessWebAppProps, program: Progr
     () => program.validate(),
     () => check.port('port', props.port),
     ports.get, adopted.get, service.get, health.get, rollout.get, scale.get,
-    () => program.checkPods(scale.get().maxPods, rollout.get()),
+    () => program.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
     () => checkExpose(app, expose),
     () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => service.get().ports),

@@ -149,6 +149,7 @@ export class Worker extends Construct implements IWorkload {
     const props = check.constructProps(given, 'WorkerProps', new.target !== Worker);
     const program = new Program(this, id, props, {
       component: 'worker', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), adopted: props.adopt,
+      sharesFolders: !Rollout._recreates(props.rollout),
     });
     const { ports, health, rollout, scale } = checkWorker(this, props, program);
     this.name = program.name;
@@ -159,7 +160,7 @@ export class Worker extends Construct implements IWorkload {
       singleton: props.singleton,
       rollout,
       replicas: scale.replicas,
-      disruptions: scale.disruptions,
+      disruptions: program.disruptions(scale),
     });
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
@@ -207,7 +208,7 @@ function checkWorker(worker: Construct, props: WorkerProps, program: Program): R
     ports.get, health.get, rollout.get, scale.get,
     () => check.that(singleton !== true || rollout.get().recreates,
       'rollout is rolling, which would run two pods of a singleton at the same time: leave rollout out, or use Rollout.recreate()'),
-    () => program.checkPods(scale.get().maxPods, rollout.get()),
+    () => program.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
     () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => [...ports.get(), ...program.helperPorts]),
   );

@@ -5,6 +5,7 @@ import { Check, quote } from '../core';
 import { HelperOptions, Mount } from './container';
 import { PodTemplate } from './pod-template';
 import { ResolvedResources } from './resources';
+import type { PersistentFolder } from './storage';
 import { PodClaim, Volume, VolumeSource, checkSubPath, volumeName } from './volume';
 
 const TMP = '/tmp';
@@ -62,6 +63,11 @@ export class Volumes {
   /** The volume claim templates. */
   public get claims(): PodClaim[] {
     return [...this.resolved.values()].flatMap(({ source }) => source.claim ?? []);
+  }
+
+  /** The folders that only one node can use. */
+  public get folders(): PersistentFolder[] {
+    return [...new Set([...this.resolved.values()].flatMap(({ source }) => source.folder ?? []))];
   }
 
   /** The total size of the `emptyDir` volumes on the node's disk. */

@@ -27,7 +27,7 @@ export function disruptionsOf(construct: IConstruct, pods: number, given: number
  *
  * @see https://kubernetes.io/docs/tasks/run-application/configure-pdb/#unhealthy-pod-eviction-policy
  */
-export function emitDisruptionBudget(scope: Construct, name: string, labels: Labels, maxUnavailable: number): ApiObject {
+export function emitDisruptionBudget(scope: Construct, name: string, labels: Labels, maxUnavailable: number | string): ApiObject {
   return emit(scope, 'DisruptionBudget', Kube.PodDisruptionBudget, {
     metadata: { name, labels: labels.all },
     props: {

@@ -84,11 +84,20 @@ export class Rollout {
   }
 
   /**
-   * `Recreate`: all old pods stop first, so the app is unavailable until a new pod is ready. Use it for a volume that only one pod can mount, or for
-   * an app that must not run twice.
+   * `Recreate`: all old pods stop first, so the app is unavailable until a new pod is ready. Use it for an app that must not run twice, or must be
+   * alone on its `PersistentFolder`, as with an embedded database.
    */
   public static recreate(options: RolloutOptions = {}): Rollout {
     return new Rollout(true, copyOf(options));
+  }
+
+  /**
+   * Whether a prop is `Rollout.recreate()`. It needn't have been checked.
+   *
+   * @internal
+   */
+  public static _recreates(rollout: Rollout | undefined): boolean {
+    return rollout?.recreates === true;
   }
 
   private constructor(private readonly recreates: boolean, private readonly options: RollingOptions) {}

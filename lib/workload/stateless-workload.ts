@@ -18,7 +18,7 @@ export interface StatelessWorkloadProps extends ProgramPodProps {
   /** Undefined with an autoscaler. */
   readonly replicas?: number;
   /** `maxUnavailable` of the PodDisruptionBudget. Without it, none is created. */
-  readonly disruptions?: number;
+  readonly disruptions?: number | string;
   /** Never two pods at a time, not even during a rollout. */
   readonly singleton?: boolean;
   /** The strategy of the Deployment. */

@@ -1,9 +1,8 @@
-import { Size } from 'cdk8s';
 import {
-  AppConfig, AppSecret, Connection, EnvFrom, FileSource, PatternDefaults, Peer, PersistentFolder, Probe, RandomSecret, ScalingTrigger, SecretFormat,
-  StatefulApp, StatelessWebAppProps, Volume,
+  AppConfig, AppSecret, Connection, EnvFrom, FileSource, PatternDefaults, Peer, Probe, RandomSecret, ScalingTrigger, SecretFormat,
+  StatefulApp, StatelessWebAppProps,
 } from '../../lib';
-import { aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../given';
+import { aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectOf } from '../given';
 
 const podOf = (worker: ReturnType<typeof aWorker>) => worker.deployment.toJson().spec.template.spec;
 
@@ -116,18 +115,5 @@ describe('an error names the way out', () => {
     ['has no binding: set a kind', (chart) => aWorker(chart).connectTo(Connection.external({ host: '203.0.113.1', ports: [1] }).withSecret(secret))],
   ])('%s', (message, build) => {
     expect(() => build(aChart())).toThrow(message);
-  });
-
-  test('for a folder of an app and a CronJob, and that way works', () => {
-    const chart = aChart();
-    const folder = new PersistentFolder(chart, 'files', { size: Size.gibibytes(1) });
-    aWorker(chart, { singleton: true, volumes: { '/files': Volume.claim(folder) } });
-
-    expect(() => aScheduledJob(chart, { volumes: { '/files': Volume.claim(folder) } }, 'first'))
-      .toThrow('Volume.existingClaim(\'files\') with scheduling.podAffinity');
-    chart.node.tryRemoveChild('first');
-    const scheduling = { podAffinity: [{ labels: { 'app.kubernetes.io/instance': 'mailer' } }] };
-    aScheduledJob(chart, { volumes: { '/files': Volume.existingClaim('files') }, scheduling });
-    expect(objectsOf(chart).map(({ kind }) => kind)).toContain('CronJob');
   });
 });

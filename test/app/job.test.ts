@@ -1,5 +1,5 @@
-import { ApiObject, Chart, Duration, JsonPatch, Size } from 'cdk8s';
-import { FileSource, OneOffJob, ConcurrencyPolicy, PersistentFolder, RunOnceProps, ScheduledJobProps, Volume } from '../../lib';
+import { ApiObject, Chart, Duration, JsonPatch } from 'cdk8s';
+import { FileSource, OneOffJob, ConcurrencyPolicy, RunOnceProps, ScheduledJobProps, Volume } from '../../lib';
 import { objectOf, objectsOf } from '../declared';
 import { VERIFYING, aChart, aLenientChart, aDatabase, aOneOffJob, aScheduledJob } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
@@ -81,7 +81,6 @@ describe('OneOffJob', () => {
 
 const scheduled = (props: Partial<ScheduledJobProps>) => (chart: Chart) => aScheduledJob(chart, props);
 const FIVE = 'must have five fields with a space between them (minute, hour, day of the month, month, day of the week), got';
-const spool = (chart: Chart) => Volume.claim(new PersistentFolder(chart, 'spool', { size: Size.gibibytes(1) }));
 
 describe('jobs with invalid props', () => {
   test.each<[string, (chart: Chart) => unknown, string]>([
@@ -96,7 +95,7 @@ describe('jobs with invalid props', () => {
     ['a time zone in lower case', scheduled({ timeZone: 'europe/berlin' }), '[shop/report] timeZone must be the name of a time zone such as \'Europe/Berlin\', got \'europe/berlin\': use one of the IANA database'],
     ['a startingDeadline below the controller\'s interval', scheduled({ startingDeadline: Duration.seconds(5) }), '[shop/report] startingDeadline in seconds must be a whole number of at least 10, got 5'],
     ['a deadline of 0', scheduled({ deadline: Duration.seconds(0) }), '[shop/report] deadline in seconds must be a whole number of at least 1, got 0'],
-    ['concurrent runs with a ReadWriteOnce volume', (chart) => aScheduledJob(chart, { concurrencyPolicy: ConcurrencyPolicy.ALLOW, volumes: { '/data': spool(chart) } }),
+    ['concurrent runs with a ReadWriteOnce volume', scheduled({ concurrencyPolicy: ConcurrencyPolicy.ALLOW, volumes: { '/data': Volume.existingClaim('spool') } }),
       '[shop/report] volumes: /data can be mounted on only one node at a time, but runs may be concurrent: make it shared, or give another concurrencyPolicy'],
     ['a name that is too long for the names of its Jobs', (chart) => aScheduledJob(chart, { name: 'a'.repeat(53) }),
       `[shop/report] name must have at most 52 characters so that the names derived from it fit, got 53 ('${'a'.repeat(53)}'): use a shorter name`],

@@ -246,7 +246,7 @@ describe('Volume.perPod in workloads without stable pod names', () => {
     ['a worker', (chart) => aWorker(chart, { volumes }), `[shop/mailer] volumes: /data ${why}`],
     ['a job', (chart) => aOneOffJob(chart, { volumes }), `[shop/import] volumes: /data ${why}`],
     ['a sidecar of a web app', (chart) => aWebApp(chart, { sidecars: [{ name: 'agent', volumes }] }), `[shop/api] sidecars[0].volumes: /data ${why}`],
-    ['two pods with a ReadWriteOnce volume', (chart) => aWebApp(chart, { volumes: { '/data': folder(chart) } }),
+    ['two pods with a ReadWriteOnce volume', (chart) => aWebApp(chart, { volumes: { '/data': Volume.existingClaim('files') } }),
       '[shop/api] volumes: /data can be mounted on only one node at a time, but there can be several pods: make it shared, give replicas: 1, or use StatefulApp with Volume.perPod(), which gives each pod its own volume'],
   ])('is rejected for %s, with a hint to StatefulApp', (_, build, error) => {
     expect(() => build(aChart())).toThrow(new Error(error));

@@ -181,7 +181,7 @@ describe('Worker with invalid props', () => {
     ['an HTTP probe without a port', worker({ health: Health.single('/health') }), '[shop/mailer] readiness probe needs a port, but the container has none: add one to its ports, or use Probe.exec()'],
     ['the same readiness and liveness probe', worker({ health: Health.of({ readiness: Probe.exec(['a']), liveness: Probe.exec(['a']) }) }),
       '[shop/mailer] readiness and liveness probes are the same (a), so an outage of a dependency would restart every pod: use a liveness probe that depends on nothing outside the pod'],
-    ['two pods with a ReadWriteOnce volume', (chart) => aWorker(chart, { volumes: { '/data': Volume.claim(new PersistentFolder(chart, 'spool', { size: Size.gibibytes(1) })) } }),
+    ['two pods with a ReadWriteOnce volume', worker({ volumes: { '/data': Volume.existingClaim('spool') } }),
       '[shop/mailer] volumes: /data can be mounted on only one node at a time, but there can be several pods: make it shared, give replicas: 1, or use StatefulApp with Volume.perPod(), which gives each pod its own volume'],
   ])('%s is rejected', (_, build, error) => {
     expect(() => build(aChart())).toThrow(new Error(error));

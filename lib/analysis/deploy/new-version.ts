@@ -15,13 +15,15 @@ const BLOCKED = ['dependency-pending', 'migration-pending', 'not-applied', 'refe
 export function dataChanges(update: Update, now: Aftermath): { reasons: string[]; undecided: KubeObject[] } {
   const view = new ClusterView({ now: 0, namespaces: [], live: now.live.all, unread: [], logs: {} });
   const [reasons, undecided]: [string[], KubeObject[]] = [[], []];
+  const shared = new Set(now.manifests.filter(isRolling).flatMap(claimsOf));
+  const onOwnVolumes = (workload: KubeObject): ReturnType<typeof onVolumes> => onVolumes(workload, shared);
   for (const id of now.manifests.filter(podTemplateOf).map(idOf)) {
     const [old, workload] = [now.before.live.get(id), now.live.get(id)];
     if (workload === undefined || (old && isDeepStrictEqual(podTemplateOf(old), podTemplateOf(workload)))) {
       continue;
     }
-    const known = (old ? [old] : update.before.workloads).flatMap(onVolumes).map(({ image }) => image);
-    const fresh = onVolumes(workload).filter(({ image }) => !known.includes(image));
+    const known = (old ? [old] : update.before.workloads).flatMap(onOwnVolumes).map(({ image }) => image);
+    const fresh = onOwnVolumes(workload).filter(({ image }) => !known.includes(image));
     const progress = WITH_ROLLOUT.includes(workload.kind) ? progressOf(view, workload) : undefined;
     const ran = (progress?.pods ?? view.ownedBy(workload, 'Pod')).flatMap(statusesOf).filter(hasRun);
     const wasScheduled = workload.status?.lastScheduleTime !== old?.status?.lastScheduleTime;
@@ -48,10 +50,27 @@ function isBlocked(workload: KubeObject, { constructs }: Aftermath): boolean {
     && name === constructName(workload) && diagnoses.some(({ cause }) => BLOCKED.includes(cause)));
 }
 
-/** Returns the containers that mount a persistent volume, with the init containers, in which migrations often run. */
-function onVolumes(workload: KubeObject): { name: string; image: string }[] {
+/** The old and the new version of such a workload use its claims at the same time, so both must bear that. */
+function isRolling({ kind, spec }: KubeObject): boolean {
+  return kind === 'Deployment' && spec?.strategy?.type !== 'Recreate';
+}
+
+function claimsOf(workload: KubeObject): string[] {
+  return (podTemplateOf(workload)?.spec.volumes ?? []).flatMap((volume: any) => claimIn(workload, volume) ?? []);
+}
+
+function claimIn(workload: KubeObject, { persistentVolumeClaim: claim }: any): string | undefined {
+  return claim ? `${namespaceOf(workload)}/${claim.claimName}` : undefined;
+}
+
+/**
+ * Returns the containers that mount a persistent volume other than the `shared` claims, with the init containers, in
+ * which migrations often run.
+ */
+function onVolumes(workload: KubeObject, shared: Set<string>): { name: string; image: string }[] {
   const copy: KubeObject = JSON.parse(JSON.stringify(workload));
   const pod = podTemplateOf(copy).spec;
-  Object.assign(pod, { containers: containersOf(pod), initContainers: [] });
+  const volumes = pod.volumes?.filter((volume: any) => !shared.has(claimIn(workload, volume)!));
+  Object.assign(pod, { containers: containersOf(pod), initContainers: [], volumes });
   return dataMounts(copy).map(({ container }) => container);
 }

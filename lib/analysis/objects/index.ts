@@ -6,6 +6,7 @@ export * from './label-selector';
 export * from './library-mark';
 export * from './merge-keys';
 export * from './moving-tag';
+export * from './one-node';
 export * from './origin';
 export * from './parse-quantity';
 export * from './pod-template';

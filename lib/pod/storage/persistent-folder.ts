@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, Labels, atSynthesis, checkScope, quote, sizeQuantity, warnNow } from '../../core';
+import { Check, Labels, Slot, atSynthesis, checkScope, quote, sizeQuantity, warnNow } from '../../core';
 import { Kube, NOT_DELETED, emit, isInTree } from '../../core/manifest';
 import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
 import { StorageClass } from './storage-class';
@@ -52,7 +52,7 @@ export interface PersistentFolderProps {
    * Whether pods on several nodes use the volume at the same time (`ReadWriteMany`). Requires a shared file system: NFS, CephFS, EFS, Azure Files.
    * Kubernetes rejects a change for an existing claim.
    *
-   * @default - false: `ReadWriteOnce`, for one workload with one pod
+   * @default - false: `ReadWriteOnce`, which keeps all pods that mount it on one node
    */
   readonly shared?: boolean;
 
@@ -79,15 +79,16 @@ export interface PersistentFolderProps {
   readonly restoreFrom?: SnapshotSource;
 }
 
+/** Whether other pods may use the files of a workload at the same time. */
+export const SHARES_FOLDERS = new Slot<boolean>('shares-folders');
 const MIN_SIZE = Size.mebibytes(1);
 
 /**
  * A PersistentVolumeClaim for files that outlive the pods. If the construct is removed, the claim remains until it is deleted manually.
  *
  *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
- *     new StatelessWebApp(chart, 'web', {
- *       image: 'ghcr.io/acme/web:1.4.2', port: 8080, volumes: { '/srv/uploads': Volume.claim(uploads) }, replicas: 1, rollout: Rollout.recreate(),
- *     });
+ *     const volumes = { '/srv/uploads': Volume.claim(uploads) };
+ *     new StatelessWebApp(chart, 'web', { image: 'ghcr.io/acme/web:1.4.2', port: 8080, volumes });
  */
 export class PersistentFolder extends Construct {
   /** The name of the claim. */
@@ -104,7 +105,8 @@ export class PersistentFolder extends Construct {
    */
   public _hasBackup = false;
 
-  private readonly users: Construct[] = [];
+  private readonly users = new Set<Construct>();
+  private readonly isForOnePod: boolean;
 
   public constructor(scope: Construct, id: string, given: PersistentFolderProps) {
     super(checkScope(scope, id), id);
@@ -125,6 +127,7 @@ export class PersistentFolder extends Construct {
     }
     this.name = name;
     this.shared = shared;
+    this.isForOnePod = accessModes.includes(AccessMode.READ_WRITE_ONCE_POD);
     this.claim = emit(this, 'Resource', Kube.PersistentVolumeClaim, {
       metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: NOT_DELETED },
       props: {
@@ -150,22 +153,28 @@ export class PersistentFolder extends Construct {
    * @internal
    */
   public get _users(): readonly Construct[] {
-    return this.users;
+    return [...this.users].filter(isInTree);
   }
 
   /**
-   * Registers a workload that mounts the claim, and checks that it can.
+   * Registers a workload that mounts the claim, and checks that it can. Returns whether it must have only one pod.
    *
    * @internal
    */
-  public _use(workload: Construct, check: Check, prop: string): void {
+  public _use(workload: Construct, check: Check, prop: string): boolean {
     const [here, there] = [workload, this].map((construct) => Chart.of(construct).namespace);
     check.that(here === there, `${prop}: ${this.node.path} is in the namespace ${quote(there)}, and the pods in ${quote(here)}: create the folder in the namespace of the pods`);
-    const other = this.users.find((user) => user !== workload && isInTree(user));
-    check.that(this.shared || other === undefined,
-      `${prop}: ${other?.node.path} already mounts ${this.node.path}, which only one node at a time can use: `
-      + `set shared, or use Volume.existingClaim('${this.name}') with scheduling.podAffinity to the pods of that workload`);
-    this.users.push(workload);
+    const users = [...this.users.add(workload)];
+    const isExclusive = (user: Construct): boolean => !this.shared && (this.isForOnePod || !SHARES_FOLDERS.get(user));
+    // a workload that must be alone has refused all later ones, so it is the first
+    const other = users.find((user) => user !== workload && isInTree(user));
+    const alone = other && [workload, other].find(isExclusive);
+    check.that(alone === undefined, () => `${prop}: ${other!.node.path} already mounts ${this.node.path}, and `
+      + (this.isForOnePod
+        ? 'only one pod can mount a claim with ReadWriteOncePod: use another folder'
+        : `${alone!.node.path} must be alone on its files, like each StatefulSet and each app with Rollout.recreate(): `
+          + 'use a rolling Deployment, or make the folder shared'));
+    return isExclusive(workload);
   }
 }
 

@@ -1,7 +1,7 @@
 import { ApiObject, Duration, Size } from 'cdk8s';
 import {
   BrokerEngine, Connection, DatabaseEngine, Expose, FileSource, MysqlVersion, PostgresVersion, RabbitmqRemoval, RabbitmqVersion, Rollout, ServerTls,
-  AppSecret, ValkeyPurpose, Volume,
+  AppSecret, PersistentFolder, ValkeyPurpose, Volume,
 } from '../../../lib';
 import { Aftermath, rollbackOf } from '../../../lib/analysis/deploy';
 import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
@@ -129,6 +129,26 @@ test.each([[NOT_PULLED, 0], [{ running: {} }, 1], [{ terminated: {} }, 1], [{ wa
 
     expect([obstacles.length, awaited.length]).toEqual([count, 1 - count]);
   });
+
+test.each([
+  ['that both versions share', {}, []],
+  ['of an app that is alone on it', { replicas: 1, rollout: Rollout.recreate() }, [expect.stringContaining('converted')]],
+])('a new image has started on a folder %s', (_, props, expected) => {
+  const version = (own: object): Build => (chart) => aWebApp(chart, {
+    ...props, ...own, volumes: { '/data': Volume.claim(new PersistentFolder(chart, 'files', { size: Size.gibibytes(1) })) },
+  });
+  const inventory = deployed(version({}), version(NEWER));
+  const [deployment] = inventory.live.ofType('Deployment');
+  const ownerReferences = [{ uid: deployment.metadata.uid, kind: 'Deployment' }];
+  const set: any = { ...deployment, kind: 'ReplicaSet' };
+  set.metadata = { name: 'api-new', namespace: 'shop', ownerReferences };
+  set.metadata.uid = idOf(set);
+  deployment.status.updatedReplicas = 1;
+
+  const { obstacles } = rollbackOf(beside(inventory, set, podOf(set, { api: { terminated: {} } })));
+
+  expect(obstacles).toEqual(expected);
+});
 
 test.each<['before' | 'after', { [container: string]: object }, string]>([
   ['before', { migrate: NOT_PULLED }, 'deleted'],

@@ -4,7 +4,7 @@ import { setTimeout } from 'timers/promises';
 import { Chart, Size } from 'cdk8s';
 import * as fc from 'fast-check';
 import { PersistentFolder, Volume } from '../../../lib';
-import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
+import { KubeObject, containersOf, followsPodsOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
 import { ObjectSet } from '../../../lib/analysis/updates';
@@ -200,6 +200,16 @@ describe('run', () => {
     })), 'mailer mounts the volume files, which is ReadWriteOnce'],
   ])('refuses %s', (name, objects, message) => {
     expect(() => taskOf(name, objects)).toThrow(message);
+  });
+
+  test('joins the pods that share a folder on their node', () => {
+    const objects = objectsOf((chart) => aWebApp(chart, {
+      volumes: { '/data': Volume.claim(new PersistentFolder(chart, 'files', { size: Size.gibibytes(1) })) },
+    }));
+    const task = podTemplateOf(taskOf('api', objects).job);
+    const app = podTemplateOf(objects.find(({ kind }) => kind === 'Deployment')!);
+
+    expect([followsPodsOf(task, app), followsPodsOf(app, task)]).toEqual([true, true]);
   });
 
   test.each([

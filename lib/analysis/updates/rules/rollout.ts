@@ -1,4 +1,4 @@
-import { containersOf, podTemplateOf } from '../../objects';
+import { containersOf, followsPodsOf, podTemplateOf } from '../../objects';
 import { growth, membersOf } from '../claims';
 import { differences } from '../differences';
 import { Finding, finding, kubectl, kubectlIn, listed } from '../finding';
@@ -85,11 +85,18 @@ function* obstacles({ type, before, after, status }: Change, update: Update): It
   const { strategy, replicas, template, podManagementPolicy } = after.spec;
   if (type === 'Deployment' && strategy.type === 'RollingUpdate' && Number.parseInt(strategy.rollingUpdate.maxSurge) !== 0) {
     const claims = (pod: any) => mapsIn(pod.volumes).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
-    const isExclusive = (name: string) =>
-      update.after.get(idFor('PersistentVolumeClaim', namespaceOf(after), name))?.spec.accessModes?.every((mode: string) => mode.startsWith('ReadWriteOnce'));
-    yield* claims(template.spec).filter((name) =>
-      isExclusive(name) && (replicas > 1 || claims(before.spec.template.spec).includes(name))).map((name) =>
-      finding('rollout-blocked', after, `a new pod on another node waits for the ReadWriteOnce claim ${name}`, { solution: 'use one pod with the strategy Recreate, or a StatefulSet' }));
+    const modesOf = (name: string): string[] | undefined =>
+      update.after.get(idFor('PersistentVolumeClaim', namespaceOf(after), name))?.spec.accessModes;
+    const isBlocking = (name: string): boolean => {
+      const neighbours = [...replicas > 1 ? [template] : [], ...claims(before.spec.template.spec).includes(name) ? [before.spec.template] : []];
+      return neighbours.some((other) => modesOf(name)?.every((mode) =>
+        mode === 'ReadWriteOncePod' || (mode === 'ReadWriteOnce' && !followsPodsOf(template, other))));
+    };
+    const solution = followsPodsOf(template)
+      ? 'deploy once with one pod and the strategy Recreate, or delete the old pods after the apply'
+      : 'use one pod with the strategy Recreate, or a StatefulSet';
+    yield* claims(template.spec).filter(isBlocking).map((name) =>
+      finding('rollout-blocked', after, `a new pod on another node waits for the ReadWriteOnce claim ${name}`, { solution }));
   }
   const isStuck = status?.updatedReplicas > 0 && status.updateRevision !== status.currentRevision
     && (status.readyReplicas ?? 0) < before.spec.replicas;

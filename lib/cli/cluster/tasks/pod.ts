@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { containersOf, isGate, parseQuantity, podTemplateOf } from '../../../analysis/objects';
+import { containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf } from '../../../analysis/objects';
 import { addedContainer, mainContainerOf } from '../../../analysis/status';
 import { AWAIT_SERVERS, ObjectSet } from '../../../analysis/updates';
 import { InputError } from '../../terminal';
@@ -73,7 +73,7 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
 }
 
 /** Rejects a pod with a volume that it would take from the app, or would wait for. */
-export function checkVolumes({ name, workload }: Source, pod: k8s.PodSpec, objects: ObjectSet): void {
+export function checkVolumes({ name, workload, version }: Source, pod: k8s.PodSpec, objects: ObjectSet): void {
   const { namespace } = workload.metadata;
   const unshared = (claim: string, reason: string): InputError => {
     const solution = workload.kind.endsWith('Job')
@@ -87,10 +87,11 @@ export function checkVolumes({ name, workload }: Source, pod: k8s.PodSpec, objec
   if (template !== undefined) {
     throw unshared(template.metadata.name, 'belongs to one of its pods');
   }
+  const usable = [...SHARED_MODES, ...followsPodsOf(podTemplateOf(version)) ? ['ReadWriteOnce'] : []];
   for (const claim of pod.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ?? []) {
     const found = objects.ofType('PersistentVolumeClaim').find(({ metadata }) => metadata.name === claim);
     const modes: string[] | undefined = found?.spec.accessModes;
-    if (modes !== undefined && !modes.some((mode) => SHARED_MODES.includes(mode))) {
+    if (modes !== undefined && !modes.some((mode) => usable.includes(mode))) {
       throw unshared(claim, `is ${modes.join(' and ')}`);
     }
   }

@@ -198,7 +198,7 @@ function volumesOf({ volumes }: ImageConfig, folders: Map<string, string>, isSta
     // databases reject the lost+found in the root of a disk
     return isStateful ? `Volume.perPod(Size.gibibytes(10), { name: '${id}', subPath: 'data' })` : `Volume.claim(${variableFor(id)})`;
   };
-  const single = isStateful ? ['members: 1,'] : ['replicas: 1, // Only one node at a time can mount a claim.', 'rollout: Rollout.recreate(),'];
+  const single = isStateful ? ['members: 1,'] : ['replicas: 1, // The app may have to be alone on its files.', 'rollout: Rollout.recreate(),'];
   return [
     '// Unlike in Docker, a volume starts empty, without the files that the image has there.',
     'volumes: {',

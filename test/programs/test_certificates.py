@@ -118,10 +118,11 @@ class Certificates(unittest.TestCase):
         leaked = dict(self.secrets['tls'])
         self.secrets['tls']['tls.key'] = ''
 
-        self.reconcile()
+        members = pod('tls'), pod('tls', declared='tls')  # the second has ServerTls.generated()
+        self.reconcile(*members)
         handshake(leaked, self.secrets['ca']['ca.crt'], 'orders-primary.shop.svc')
         with mock.patch('time.monotonic', return_value=self.keeper.overlap_until):
-            self.reconcile()
+            self.reconcile(*members)
 
         self.assertNotEqual(leaked['ca.crt'], self.secrets['tls']['ca.crt'])
         self.assertEqual(self.secrets['tls']['ca.crt'], self.secrets['ca']['ca.crt'])

@@ -71,7 +71,7 @@ class Certificates:
         declared = self.config.get('declared')
         of_user = (declared and self.read(declared) or {}).get('ca.crt', '')
         is_changing = time.monotonic() < self.overlap_until or any(
-            presented(pod) not in (None, declared) for pod in members)
+            presented(pod) not in (None, declared, self.config['secretName']) for pod in members)
         bundle = bundled([self.certificate['ca.crt'], of_user, previous.get('ca.crt', '') if is_changing else ''])
         # A pod that mounts the key of a declared certificate starts when the bundle has its CA. Old pods keep theirs
         keys = ['ca.crt', *(key for key in previous if key.endswith('.crt'))]

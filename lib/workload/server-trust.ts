@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { posix } from 'path';
-import { sizeQuantity } from '../core';
+import { sizeQuantity, warnNow } from '../core';
 import { ContainerKind, HelperOptions, Mount, resolveResources } from '../pod';
 import { knownKeys } from '../pod/config';
 import {
@@ -139,15 +139,27 @@ export class ServerTrust {
     // the bundle has the CA of any other connection too
     const isMounted = ({ value }: k8s.EnvVar): boolean => value?.startsWith(`${CA_ROOT}/`) ?? false;
     const kept = own.map((one) => roots.includes(one) && isMounted(one) ? { name: one.name, value: file } : one);
-    const excluded = [
-      ...stated.map(({ name }) => name),
-      ...this.hasOtherPostgres || allowsOtherPostgresql(this.policy) ? [MODE, OF_LIBPQ] : [],
-      ...roots.every(isMounted) ? [] : [MODE],
-    ];
+    const reachesOther = this.hasOtherPostgres || allowsOtherPostgresql(this.policy);
+    const withheld = reachesOther ? [MODE, OF_LIBPQ] : roots.every(isMounted) ? [] : [MODE];
+    const hasOwnSetting = stated.some((one) => one.name === MODE || isMounted(one) || this.withJdbc.has(one.value));
+    if (withheld.length > 0 && !hasOwnSetting) {
+      this.warnOfPlainText(reachesOther ? 'may reach another PostgreSQL' : 'has CAs of its own');
+    }
+    const excluded = [...stated.map(({ name }) => name), ...withheld];
     const added = all.filter(({ name }) => !excluded.includes(name));
     const alias = added.filter(({ name }) => name === MODE && !excluded.includes(MODE_ALIAS))
       .map((mode) => ({ ...mode, name: MODE_ALIAS }));
     return [...added, ...alias, ...this.withVerifyingJdbc(kept)];
+  }
+
+  /** A server with `tls` has a fixed `sslmode`, and refuses such a client instead. */
+  private warnOfPlainText(cause: string): void {
+    const open = this.databases.find(({ facts }) => facts.entries.sslmode === undefined);
+    if (open !== undefined) {
+      warnNow(this.owner, 'unencrypted-connection', `it gets no ${MODE}, because it ${cause}, so drivers for Node.js `
+        + `reach ${open.facts.entries.host} in plain text, and others don't verify it: `
+        + 'pass the entries sslmode and ca-file to the driver, or set tls: ServerTls.generated() to refuse plain text');
+    }
   }
 
   /** JDBC reads none of these, so its URL gets a query, unless another variable adds one. */

@@ -133,3 +133,25 @@ describe('the Exposure of a server', () => {
       .toEqual(isPublic ? ['unencrypted-exposure'] : []);
   });
 });
+
+describe.each<[string, object, number]>([
+  ['may reach another PostgreSQL', {}, 5432],
+  ['has CAs of its own', { NODE_EXTRA_CA_CERTS: '/etc/company.crt' }, 443],
+])('a pod that gets no PGSSLMODE, because it %s,', (_, env: any, port) => {
+  const idsWith = (entries?: any, tls?: ServerTls) => idsOf((chart) => {
+    const worker = aWorker(chart, { env });
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls });
+    worker.connectTo(aDatabase(chart, { engine }), { env: entries });
+    worker.networkPolicy.allowTo(Peer.internet(), [port]);
+  });
+
+  test('is a warning', () => {
+    expect(idsWith({ DATABASE_URL: 'uri' })).toEqual(['unencrypted-connection']);
+  });
+
+  test('is none if its driver gets the CA, or the server refuses plain text', () => {
+    expect(idsWith({ DB_SSL_MODE: 'sslmode', DB_SSL_CA: 'ca-file' })).toEqual([]);
+    expect(idsWith({ DB_URL: 'jdbc' })).toEqual([]);
+    expect(idsWith({ DATABASE_URL: 'uri' }, ServerTls.generated())).toEqual([]);
+  });
+});

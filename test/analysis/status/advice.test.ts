@@ -77,6 +77,7 @@ describe('a crash', () => {
     ['plain', 'The "SALT" Environment Variable is missing', /^env.*SALT/],
     ['plain', 'mkdir() "/var/cache/web/tmp/body" failed (30: Read-only file system)', /'\/var\/cache\/web\/tmp':/],
     ['tls', 'Error: self-signed certificate in certificate chain', /'ca-file'/],
+    ['tls', 'Error: unable to verify the first certificate', /restart the app if the certificate has been replaced/],
     ['tls', 'no pg_hba.conf entry for host "10.0.0.1", no encryption', /'sslmode'/],
     ['proxy', 'can\'t connect to the database on localhost', /^connectTo.*address of orders/],
     ['proxy', 'connect ECONNREFUSED 127.0.0.1:6379', /^connectTo/],

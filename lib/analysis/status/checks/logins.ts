@@ -69,8 +69,12 @@ export function unverified({ context, nearby, server }: Refusal): Solution[] {
     return [];
   }
   const problem = `the app doesn't trust the certificate of ${server.name}`;
+  const hasCa = context.container.env?.some(({ name }: any) => name === 'NODE_EXTRA_CA_CERTS');
+  const advice = hasCa && server.type === 'postgresql'
+    ? 'restart the app if the certificate has been replaced since its start, or else pass the CA to its own setting'
+    : 'pass its CA, as in NODE_EXTRA_CA_CERTS';
   return [authority
-    ? passEntries(context, server, { '<VARIABLE>': 'ca-file' }, `${problem}: pass its CA, as in NODE_EXTRA_CA_CERTS`)
+    ? passEntries(context, server, { '<VARIABLE>': 'ca-file' }, `${problem}: ${advice}`)
     : propSolution('tls', 'ServerTls.generated()', `${problem}: issue it from a CA, and pass 'ca-file'`)];
 }
 

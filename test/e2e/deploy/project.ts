@@ -43,8 +43,8 @@ const QUICK = {
 };
 /** A fault that shows at once. */
 export const NO_PROGRAM = { command: ['no-such-program'] };
-/** A migration needs a connection. Nothing connects to it. */
-export const UNUSED = Connection.postgresql({ host: '203.0.113.1' });
+/** A migration needs a connection, and would wait for a database. Nothing connects to this one. */
+export const UNUSED = Connection.external({ host: '203.0.113.1', ports: [443] });
 export const ON_TERMINAL = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))'];
 
 export const shows = (running: Running, text: string) => waitFor(text, 120, async () => running.output.includes(text));

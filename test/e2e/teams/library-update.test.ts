@@ -16,7 +16,7 @@ const [folder, prefix] = [mkdtempSync(join(tmpdir(), 'update-')), newPrefix()];
 const sql = (query: string) => exec('service/orders-primary', ['psql', '-Atc', query, 'orders']);
 let rows = 0;
 
-function synth(tree: string, name: string): void {
+function synth(tree: string, name: string, upgradeSteps = ''): void {
   const program = `const { Chart, Size } = require('cdk8s'), lib = require('./lib');
     const app = new lib.PatternApp({ outdir: '${join(folder, name)}' });
     lib.PatternDefaults.of(app).set({ separatePrograms: true });
@@ -25,6 +25,7 @@ function synth(tree: string, name: string): void {
       storage: { size: Size.gibibytes(10) }, resources: { cpu: '200m' },
       backup: { store: require('./test/e2e/helpers/object-store').backupStore('${prefix}') },
     });
+    ${upgradeSteps}
     app.synth();`;
   execFileSync('node', ['-r', 'ts-node/register/transpile-only', '-e', program], { cwd: tree });
 }
@@ -49,7 +50,8 @@ async function replaceMembers(): Promise<void> {
 describe('a database with backups of the last release', () => {
   beforeAll(async () => {
     inRelease(RELEASES[RELEASES.length - 1], (tree) => synth(tree, 'before'));
-    synth(join(__dirname, '../../..'), 'now');
+    synth(join(__dirname, '../../..'), 'now',
+      'lib.PatternDefaults.of(app).acknowledge(\'unencrypted-backup\', \'its path has backups already\');');
     await installStoreSecret();
     await deploy('before');
   });

@@ -1,4 +1,4 @@
-// Tells whether a pod may connect to a PostgreSQL that has no CA of this library.
+// Whether a pod may connect to a PostgreSQL that has no CA of this library.
 import type { NetworkPolicy, ResolvedTarget } from '../pod/network';
 
 /** PostgreSQL's own port, those of further servers up to Redshift's, PgBouncer's, and that of Supabase's pooler. */
@@ -7,7 +7,7 @@ const isCustomary = (port: number): boolean => (port >= 5432 && port <= 5439) ||
 const FIRST_ASSIGNED = 10_000;
 const mayBePostgresql = (port: number): boolean => isCustomary(port) || port >= FIRST_ASSIGNED;
 
-/** A connection with a binding has a type. Without one, only its ports tell. */
+/** A connection with a binding has a type. Without one, only its ports are known. */
 export function isOtherPostgresql({ facts, ports }: ResolvedTarget): boolean {
   const matches = facts === undefined ? mayBePostgresql : isCustomary;
   return facts?.authority === undefined

@@ -1,7 +1,7 @@
 // @engines all
 // @smoke
 import type { TimeBudget } from './helpers/time-budgets';
-import { KubeObject, get, waitFor } from './helpers/cluster';
+import { KubeObject, get, sleep, waitFor } from './helpers/cluster';
 import { engine, replaced, settled } from './helpers/engine';
 import { deleteByForce } from './helpers/faults';
 import { Gap, rowSummary } from './helpers/ledger';
@@ -13,6 +13,8 @@ import { underLoad } from './helpers/under-load';
 
 /** A dead server is detected within one reconcile loop. If the primary is the same after this time, there was no failover. */
 const DETECTED_SECONDS = 15;
+/** The API server caches a pod's token for this long. Repetitions at a fixed pace could all meet its expiry, or none. */
+const TOKEN_CACHE_SECONDS = 10;
 /** The manual publishes their pauses for the built-in engines. CI has no time for them. */
 const HAS_PATIENT_CLIENTS = process.env.E2E !== 'smoke' && engine.clients.driver !== 'jetstream';
 
@@ -51,6 +53,7 @@ describe('failover when the primary fails under constant writes', () => {
     const [found, ofPatient] = [[] as Gap[], new Map<string, number[]>()];
     for (let i = 0; i < REPEATS; i++) {
       if (!engine.restartsServer) await resetBackOff();
+      if (fault === forceDeletion) await sleep(TOKEN_CACHE_SECONDS * i / REPEATS);
       const lose = async () => found.push(await losePrimary(ledger(), `${name} ${i}`, fault));
       if (patient === undefined) await lose();
       (await patient?.pausesDuring(name, lose))

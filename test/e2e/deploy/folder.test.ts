@@ -3,7 +3,6 @@
 // @set-up deploy/set-up.ts
 import { Duration, Size } from 'cdk8s';
 import { Migration, PersistentFolder, StorageClass, Volume } from '../../../lib';
-import { PYTHON } from '../../analysis/status/cases';
 import { NAMESPACE, apply, kubectl, tryKubectl, waitFor } from '../helpers/cluster';
 import { Build, Project, UNUSED, print, web, worker } from './project';
 
@@ -11,6 +10,7 @@ const project = new Project(`${NAMESPACE}-folder`);
 const NAME = project.namespace;
 const FILE = `/srv/uploads/${NAME}`;
 const OLDER_IMAGE = 'docker.io/library/python:3.13.9-alpine3.22';
+const NEWER_IMAGE = 'docker.io/library/python:3.13.18-alpine3.24';
 const QUICK_STOP = { shutdownTimeout: Duration.seconds(1) };
 /** Like a disk of a cloud, it isn't tied to a node, so only the affinity keeps the pods together. */
 const VOLUME = {
@@ -55,7 +55,7 @@ test('the web app, the worker, the migration and run share the folder on one nod
 });
 
 test('a new image that crashes is rolled back, also in the worker', async () => {
-  await project.synth(release(PYTHON, { command: ['sh', '-c', 'exit 3'] })).fails('Failed, and rolled back.');
+  await project.synth(release(NEWER_IMAGE, { command: ['sh', '-c', 'exit 3'] })).fails('Failed, and rolled back.');
 
   expect(await images()).toEqual([OLDER_IMAGE, OLDER_IMAGE]);
 });
@@ -63,9 +63,9 @@ test('a new image that crashes is rolled back, also in the worker', async () => 
 test('a rolling update stays on the node', async () => {
   const before = nodesOf(await runningPods());
 
-  await project.synth(release(PYTHON)).succeeds();
+  await project.synth(release(NEWER_IMAGE)).succeeds();
 
-  expect([await images(), nodesOf(await runningPods())]).toEqual([[PYTHON, PYTHON], before]);
+  expect([await images(), nodesOf(await runningPods())]).toEqual([[NEWER_IMAGE, NEWER_IMAGE], before]);
 });
 
 test('a drain moves all pods to one other node', async () => {

@@ -12,10 +12,10 @@ import {
 } from '../pod';
 import { HAS_FIXED_TEMPLATE, NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
 import { SHARES_FOLDERS } from '../pod/storage';
-import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, ResolvedScale, TMP_SIZE, checkAdoptedPods } from '../workload';
+import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, TMP_SIZE, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
 import { GROW_TMP } from './exposure';
-import { keepOnNodeOf } from './folder-node';
+import { FolderNode } from './folder-node';
 import { reviewPod } from './pod-review';
 import { checkProcessProps, checkReferences, warnOfContainers } from './program-checks';
 import type { ProgramProps } from './program-props';
@@ -66,6 +66,7 @@ export class Program {
   public readonly plain: PlainText;
   /** The requests and limits of the main container. */
   public readonly resources: Attempt<ResolvedResources>;
+  public readonly folderNode: FolderNode;
 
   private readonly check: Check;
   private readonly attempts: Attempt<unknown>[] = [];
@@ -102,6 +103,7 @@ export class Program {
     const sharedEnvFrom = () => this.sharedConfigurations.isValid ? (props.config ?? []).flatMap(({ _envFrom }) => _envFrom) : [];
     this.envFrom = attempt(() => [...sharedEnvFrom(), ...envFrom.get()]);
     this.volumes = new Volumes(scope, role.hasStableNames === true);
+    this.folderNode = new FolderNode(scope, this.volumes);
     this.mounts = this.attempt(() => this.volumes.mounts('volumes', props.volumes ?? {}));
     this.helpers = this.attempt(() => this.resolveHelpers());
     this.resources = this.attempt(() => this.resolveResources());
@@ -140,24 +142,6 @@ export class Program {
     // throws if the list is incomplete
     this.check.all(this.mounts.get, this.helpers.get);
     return this.volumes.claims;
-  }
-
-  /** Rejects a second pod if a volume is exclusive: on another node, that pod would never start. */
-  public checkPods(maxPods: number, { recreates }: ResolvedRollout, maxUnavailable?: number): void {
-    const { check, exclusiveVolume, volumes: { folders } } = this;
-    check.that(exclusiveVolume === undefined || maxPods < 2, recreates && folders.length > 0
-      ? `${exclusiveVolume} is for one pod, because of Rollout.recreate(), but there can be several: `
-        + 'give replicas: 1, or leave rollout out if the pods can share their files'
-      : `${exclusiveVolume} can be mounted on only one node at a time, but there can be several pods: make it shared, give replicas: 1, or use StatefulApp with Volume.perPod(), which gives each pod its own volume`);
-    check.that(exclusiveVolume === undefined || recreates,
-      `${exclusiveVolume} can be mounted on only one node at a time, so a rolling update would never finish: give rollout: Rollout.recreate(), or make it shared`);
-    check.that(maxUnavailable === undefined || !this.movesAsOne, () => `maxUnavailable is ${maxUnavailable}, but the pods `
-      + `of the folder ${folders[0].name} can only leave their node together: leave it out, or make the folder shared`);
-  }
-
-  /** Returns `maxUnavailable` of the PodDisruptionBudget. A pod that a drain had to spare would keep all others on its node. */
-  public disruptions(scale: ResolvedScale): number | string | undefined {
-    return scale.disruptions !== undefined && this.movesAsOne ? '100%' : scale.disruptions;
   }
 
   /** Returns the props of the workload, with these ports and probes. Completes the check for secrets, so call it last. */
@@ -223,7 +207,7 @@ export class Program {
       volumes: new Map(this.mounts.get().map((mount) => [mount.path, this.volumes.sourceOf(mount)])),
     });
     this.letTmpGrow(workload);
-    keepOnNodeOf(this.scope, ApiObject.of(workload), this.volumes.folders, this.keepsTemplate);
+    this.folderNode.addTo(ApiObject.of(workload), this.props.scheduling, this.keepsTemplate);
     const helpers = this.helpers.get().map(({ options }) => options.name);
     completePods(this.scope, ApiObject.of(workload), {
       containers: this.role.container ? helpers : [this.containerName, ...helpers],
@@ -243,11 +227,6 @@ export class Program {
   /** The name of the main container. */
   public get containerName(): string {
     return this.role.adopted?.containerName ?? this.name;
-  }
-
-  /** Whether its pods share a folder on one node. */
-  private get movesAsOne(): boolean {
-    return this.volumes.folders.length > 0 && this.exclusiveVolume === undefined;
   }
 
   private attempt<T>(step: () => T): Attempt<T> {

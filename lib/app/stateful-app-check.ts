@@ -1,8 +1,8 @@
 import type { Construct } from 'constructs';
-import { ResolvedSnapshotBackup, resolveSnapshotBackup, warnDuringRestore } from '../backup';
-import { Attempt, Check, quote } from '../core';
+import { BACKUP_EXAMPLE, RESERVED_FOR_SNAPSHOT_JOBS, ResolvedVolumeBackup, resolveVolumeBackup, totalOf, warnDuringRestore, withBackupDefaults } from '../backup';
+import { Attempt, Check, attempt, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
-import { checkSnapshotSource, warnOfMissingBackup } from '../pod/storage';
+import { AccessMode, capacityOf, checkSnapshotSource, warnOfMissingBackup } from '../pod/storage';
 import {
   Metrics, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
   checkServicePorts, checkSomeRemain, checkVerticalScaling, dataMetrics, toServicePort, tolerated, warnOfMissingMetrics,
@@ -15,7 +15,7 @@ import { ResolvedUpdate, UpdateStrategy } from './update-strategy';
 interface ResolvedStatefulApp {
   readonly health: ResolvedHealth;
   readonly update: ResolvedUpdate;
-  readonly backup?: ResolvedSnapshotBackup;
+  readonly backup?: ResolvedVolumeBackup;
   readonly backupMetrics?: Metrics;
   /** The name of the backup. */
   readonly restoreFrom?: string;
@@ -33,7 +33,7 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
     () => program.validate(),
     () => resolveHealth(check, props, program, ports),
     () => resolveUpdate(check, props),
-    () => props.backup === undefined ? undefined : resolveSnapshotBackup(app, props.backup, program.plain),
+    () => resolveBackup(app, props, program),
     () => checkSnapshotSource(check, props.restoreFrom, props.adopt !== undefined),
     () => checkMembers(check, props, program),
     () => check.oneOf('podManagementPolicy', props.podManagementPolicy, Object.values(PodManagementPolicy)),
@@ -51,10 +51,23 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
   }
   const backupMetrics = dataMetrics(app, backup?.metrics ?? props.metrics);
   if (backup === undefined) {
-    warnOfMissingBackup(app, 'its volumes have no backup: add backup: { store: BackupStore.snapshots() }');
+    warnOfMissingBackup(app, `its volumes have no backup: add ${BACKUP_EXAMPLE} here or in PatternDefaults`);
   }
   warnOfMissingMetrics(app, backupMetrics, 'in backup');
   return { health, update, backup, backupMetrics, restoreFrom };
+}
+
+function resolveBackup(app: Construct, { backup: own, members, adopt }: StatefulAppProps, program: Program): ResolvedVolumeBackup | undefined {
+  const check = new Check(app);
+  const backup = own === undefined && attempt(() => program.claims).ifValid?.length === 0 ? undefined : withBackupDefaults(app, own);
+  return backup === undefined ? undefined : resolveVolumeBackup(app, backup, program.plain, () => {
+    checkMemberCount(check, members);
+    // for the CronJob of the last member
+    check.dnsLabel('name', program.name, RESERVED_FOR_SNAPSHOT_JOBS + (members > 1 ? `-${members - 1}`.length : 0));
+    const modes = checkAdoptedPods(check, adopt)?.claims?.map((claim) => claim?.accessMode) ?? [];
+    const size = totalOf(program.claims.map((claim) => capacityOf(claim).declared));
+    return { name: program.name, size, allowSecondPod: !modes.includes(AccessMode.READ_WRITE_ONCE_POD) };
+  });
 }
 
 function resolveHealth(check: Check, { health }: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedHealth {

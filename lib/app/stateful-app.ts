@@ -1,7 +1,8 @@
 import { ApiObject, Duration } from 'cdk8s';
 import { Construct } from 'constructs';
-import { RESERVED_FOR_SNAPSHOT_JOBS, ResolvedSnapshotBackup, SnapshotJob, memberTargets } from '../backup';
+import { RESERVED_FOR_SNAPSHOT_JOBS, ResolvedVolumeBackup, ResticVolumes, SnapshotJob, addRestoreGate, memberTargets } from '../backup';
 import { Check, Labels, attempt, checkScope, quote } from '../core';
+import { changeLate } from '../core/manifest';
 import { recordReadiness } from './exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { HostSpread, PRE_STOP_SLEEP, ResolvedPort, resolvePorts } from '../pod';
@@ -56,7 +57,7 @@ export class StatefulApp extends Construct implements IConnectable {
   public readonly networkPolicy: NetworkPolicy;
   /** The pod names of the members: `<name>-0`, … */
   public readonly memberNames: string[];
-  /** The CronJob `<name>-backup`. Undefined without `backup`. */
+  /** The CronJob `<name>-backup`. With an object store, it is that of the first member, and the others repeat it. Undefined without `backup`. */
   public readonly backupCronJob?: ApiObject;
 
   private readonly check: Check;
@@ -151,10 +152,17 @@ export class StatefulApp extends Construct implements IConnectable {
     this.workload.connectTo(target, options);
   }
 
-  private emitBackup(app: StatefulAppProps, program: Program, backup: ResolvedSnapshotBackup): ApiObject {
-    const { members, metadata, imagePull, scheduling } = app;
-    const targets = memberTargets(this.name, members, program.claims.map(({ name }) => name));
-    return new SnapshotJob(this, 'Backup', { name: this.name, app, backup, metadata, imagePull, scheduling, ...targets }).cronJob;
+  private emitBackup(app: StatefulAppProps, program: Program, { snapshots, bucket }: ResolvedVolumeBackup): ApiObject {
+    const [{ name, statefulSet, labels: { selector } }, { members, metadata, imagePull, scheduling, metrics }] = [this, app];
+    const targets = memberTargets(name, members, program.claims.map((claim) => claim.name));
+    const common = { name, metadata, imagePull, scheduling };
+    if (bucket === undefined) {
+      return new SnapshotJob(this, 'Backup', { ...common, app, backup: snapshots!, ...targets }).cronJob;
+    }
+    const groups = targets.groups.map(Object.keys);
+    changeLate(statefulSet, (manifest) => addRestoreGate(this, manifest, groups[0]));
+    const users = (): ApiObject[] => [statefulSet];
+    return new ResticVolumes(this, 'Backup', { ...common, backup: bucket, metrics, groups, users, selector, members: targets.pods }).cronJob;
   }
 
   private emitExpansionController({ metadata, imagePull: pull, scheduling }: StatefulAppProps): void {

@@ -181,7 +181,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
       exemptions: [...health.exemptions, ...scaleExemptions(scale)],
       rollout,
       replicas: scale.replicas,
-      disruptions: program.disruptions(scale),
+      disruptions: program.folderNode.disruptions(scale),
     });
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
@@ -276,7 +276,7 @@ function checkWebApp(app: Construct, props: StatelessWebAppProps, program: Progr
     () => program.validate(),
     () => check.port('port', props.port),
     ports.get, adopted.get, service.get, health.get, rollout.get, scale.get,
-    () => program.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
+    () => program.folderNode.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
     () => checkExpose(app, expose),
     () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => service.get().ports),

@@ -160,7 +160,7 @@ export class Worker extends Construct implements IWorkload {
       singleton: props.singleton,
       rollout,
       replicas: scale.replicas,
-      disruptions: program.disruptions(scale),
+      disruptions: program.folderNode.disruptions(scale),
     });
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
@@ -208,7 +208,7 @@ function checkWorker(worker: Construct, props: WorkerProps, program: Program): R
     ports.get, health.get, rollout.get, scale.get,
     () => check.that(singleton !== true || rollout.get().recreates,
       'rollout is rolling, which would run two pods of a singleton at the same time: leave rollout out, or use Rollout.recreate()'),
-    () => program.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
+    () => program.folderNode.checkPods(scale.get().maxPods, rollout.get(), props.maxUnavailable),
     () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => [...ports.get(), ...program.helperPorts]),
   );

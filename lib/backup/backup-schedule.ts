@@ -45,7 +45,7 @@ export interface BackupSchedule {
   /**
    * The time after which a Job is stopped and counts as failed (`activeDeadlineSeconds`).
    *
-   * @default - six hours; for a database's backups to a bucket, at least an hour for each 100 GiB that its volume can have
+   * @default - six hours; for the backups of a database or a volume to a bucket, at least an hour for each 100 GiB that its volume can have
    */
   readonly deadline?: Duration;
 

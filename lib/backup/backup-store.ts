@@ -1,4 +1,4 @@
-import { Check, copyOf, quote } from '../core';
+import { Check, copyOf } from '../core';
 import { StoreAddress, addressOf } from './store-address';
 import { AzureStoreProps, BackupStoreType, GcsStoreProps, ObjectStoreProps, S3StoreProps, SnapshotStoreProps } from './store-props';
 
@@ -33,6 +33,16 @@ export class BackupStore {
   ) {}
 
   /**
+   * The Secrets with its keys and its CA.
+   *
+   * @internal
+   */
+  public get _secretNames(): string[] {
+    const { credentials, ca } = this.props as ObjectStoreProps;
+    return [credentials, ca].flatMap((secret) => secret?.name ?? []);
+  }
+
+  /**
    * Returns the props and the address of an object store, and refuses snapshots.
    *
    * @internal
@@ -46,12 +56,11 @@ export class BackupStore {
   }
 
   /**
-   * Returns the VolumeSnapshotClass, and refuses object stores.
+   * Returns the VolumeSnapshotClass of a store of snapshots.
    *
    * @internal
    */
   public _snapshotClass(check: Check, prop: string): string | undefined {
-    check.that(this.type === BackupStoreType.SNAPSHOTS, `${prop} must be a store for volumes, got ${quote(this.type)}: use BackupStore.snapshots()`);
     const { snapshotClass } = check.props<SnapshotStoreProps>(prop, this.props, 'SnapshotStoreProps');
     if (snapshotClass !== undefined) {
       check.objectName(`${prop}.snapshotClass`, snapshotClass);

@@ -3,10 +3,13 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { PlainText } from '../pod/config';
 import { Check, checkScope, quote } from '../core';
-import { PersistentFolder } from '../pod/storage';
+import { MOUNTING_OBJECT, PersistentFolder } from '../pod/storage';
 import { dataMetrics, warnOfMissingMetrics } from '../workload';
-import { RESERVED_FOR_SNAPSHOT_JOBS, SnapshotBackup, resolveSnapshotBackup } from './snapshot-backup';
+import { BACKUP_EXAMPLE, withBackupDefaults } from './backup-defaults';
+import { ResticVolumes } from './restic/restic-volumes';
+import { RESERVED_FOR_SNAPSHOT_JOBS, SnapshotBackup } from './snapshot-backup';
 import { SnapshotJob } from './snapshot-job';
+import { resolveVolumeBackup } from './volume-backup';
 
 /** Props of a `FolderBackup`. */
 export interface FolderBackupProps {
@@ -14,19 +17,21 @@ export interface FolderBackupProps {
   readonly folder: PersistentFolder;
 
   /**
-   * The schedule, the retention and the hooks. Hooks run in each pod that mounts the folder, except for the pods of Jobs. The names of these pods
-   * aren't known in advance, so with a hook the backup Job gets the permission `pods/exec` for the whole namespace.
+   * The store, the schedule, the retention and the hooks. Hooks run in each pod that mounts the folder, except for the pods of Jobs. The names of
+   * these pods aren't known in advance, so with a hook the backup Job gets the permission `pods/exec` for the whole namespace.
+   *
+   * @default - `backup` of `PatternDefaults`
    */
-  readonly backup: SnapshotBackup;
+  readonly backup?: SnapshotBackup;
 }
 
 const SECRET_IN_HOOK = 'would be visible in the YAML: read it from a variable or a file of the container';
 
 /**
- * Scheduled VolumeSnapshots of a `PersistentFolder`, by the CronJob `<folder>-backup`.
+ * Scheduled backups of a `PersistentFolder`, by the CronJob `<folder>-backup`: with restic to an object store, or as VolumeSnapshots.
  *
  *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
- *     new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: { store: BackupStore.snapshots() } });
+ *     new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: { store, passphrase, autoRecover: true } });
  */
 export class FolderBackup extends Construct {
   /** The CronJob. It is the default child, which `ApiObject.of(backup)` returns. */
@@ -35,17 +40,25 @@ export class FolderBackup extends Construct {
   public constructor(scope: Construct, id: string, given: FolderBackupProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.constructProps(given, 'FolderBackupProps', new.target !== FolderBackup);
-    const [name, backup] = check.all(
-      () => this.claimName(check, props.folder),
-      () => resolveSnapshotBackup(this, props.backup, new PlainText(check, {}, SECRET_IN_HOOK)),
+    const { folder, backup: own } = check.constructProps(given, 'FolderBackupProps', new.target !== FolderBackup);
+    const [name, { snapshots, bucket, metrics: ofBackup }] = check.all(
+      () => this.claimName(check, folder),
+      () => {
+        const backup = withBackupDefaults(this, own);
+        check.given('backup', backup, `add ${BACKUP_EXAMPLE} here or in PatternDefaults`);
+        return resolveVolumeBackup(this, backup!, new PlainText(check, {}, SECRET_IN_HOOK),
+          () => ({ name: this.claimName(check, folder), size: folder._size, allowSecondPod: folder._allowsSecondWriter }));
+      },
     );
-    check.that(backup.drill === undefined || backup.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
-    const metrics = dataMetrics(this, backup.metrics);
+    check.that(snapshots?.drill === undefined || snapshots.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
+    const metrics = dataMetrics(this, ofBackup);
     warnOfMissingMetrics(this, metrics, 'in backup');
-    this.cronJob = new SnapshotJob(this, 'Backup', { name, backup, app: { metrics }, groups: [{ [name]: '' }] }).cronJob;
+    const users = (): ApiObject[] => folder._users.flatMap((user) => MOUNTING_OBJECT.get(user) ?? []);
+    this.cronJob = bucket
+      ? new ResticVolumes(this, 'Backup', { name, backup: bucket, metrics, users, groups: [[name]], selector: folder._label, isShared: folder.shared }).cronJob
+      : new SnapshotJob(this, 'Backup', { name, backup: snapshots!, app: { metrics }, groups: [{ [name]: '' }] }).cronJob;
     this.node.defaultChild = this.cronJob;
-    props.folder._hasBackup = true;
+    folder._backup = { scope: this, restores: bucket !== undefined };
   }
 
   private claimName(check: Check, folder: PersistentFolder): string {

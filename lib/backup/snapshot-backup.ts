@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import type { PlainText } from '../pod/config';
+import type { AppSecret, PlainText } from '../pod/config';
 import { Check } from '../core';
 import { ContainerKind, ResolvedResources, Resources, resolveResources } from '../pod';
 import { MIN_TOOL_MEMORY, Metrics, checkAppMetrics, pythonOf } from '../workload';
@@ -9,16 +9,37 @@ import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-sche
 import { BackupStore } from './backup-store';
 import { ResolvedSnapshotDrill, SnapshotDrill, resolveSnapshotDrill } from './snapshot-drill';
 
-/** Scheduled backups of volumes as CSI VolumeSnapshots. */
+/** Scheduled backups of volumes: snapshots of restic in an object store, or CSI VolumeSnapshots. */
 export interface SnapshotBackup extends BackupSchedule {
-  /** The store: `BackupStore.snapshots()`. */
+  /** An object store, or `BackupStore.snapshots()`. With that of `PatternDefaults`, the other fields default to those there. */
   readonly store: BackupStore;
 
   /**
-   * A pre-backup hook: a command that runs in the main container before its volumes are snapshotted, to flush, freeze or dump its data. The backup
+   * The folder of these volumes in an object store. It has a repository of restic for each claim.
+   *
+   * @default - `<namespace>/<name>`
+   */
+  readonly path?: string;
+
+  /**
+   * The Secret with the key `passphrase`, for encryption before the upload to an object store. Keep a copy outside of the Kubernetes cluster.
+   *
+   * @default - none, which is the warning `unencrypted-backup`
+   */
+  readonly passphrase?: AppSecret;
+
+  /**
+   * Automatic disaster recovery: an empty volume gets the latest backup in `path` before its app starts. Otherwise the app waits.
+   *
+   * @default false
+   */
+  readonly autoRecover?: boolean;
+
+  /**
+   * A pre-backup hook: a command that runs in the main container before its volumes are backed up, to flush, freeze or dump its data. The backup
    * fails if the command fails, or takes more than ten minutes.
    *
-   * @default - none: snapshots are crash-consistent
+   * @default - none: VolumeSnapshots are crash-consistent, and restic reads each file at another moment
    */
   readonly before?: string[];
 
@@ -30,14 +51,14 @@ export interface SnapshotBackup extends BackupSchedule {
   readonly after?: string[];
 
   /**
-   * The restore test: a CronJob that restores the newest backup into temporary volumes, and runs your command on them.
+   * The restore test: a CronJob that restores the newest backup into temporary volumes, and verifies them.
    *
-   * @default - no drill
+   * @default - weekly for an object store, and none for VolumeSnapshots
    */
   readonly drill?: SnapshotDrill;
 
   /**
-   * Prometheus metrics and alerts on the age and the result of backups and drills. The Deployment `<name>-backup-metrics` exports them.
+   * Prometheus metrics and alerts on the age and the result of backups and drills.
    *
    * @default - scraped like the app, if it has `metrics`
    */
@@ -46,7 +67,7 @@ export interface SnapshotBackup extends BackupSchedule {
   /**
    * Requests and limits of the backup Job.
    *
-   * @default - 20m CPU, at most 500m; 96 MiB memory
+   * @default - for an object store 100m CPU, at most 2, and at most 1 GiB memory; otherwise 20m CPU, at most 500m, and 96 MiB
    */
   readonly resources?: Resources;
 
@@ -58,10 +79,12 @@ export interface SnapshotBackup extends BackupSchedule {
   readonly toolsImage?: string;
 }
 
+export type Hooks = Pick<SnapshotBackup, 'before' | 'after'>;
+
 /** `SnapshotBackup` with all defaults applied. */
 export interface ResolvedSnapshotBackup extends ResolvedSchedule {
   readonly snapshotClass?: string;
-  readonly hooks: Pick<SnapshotBackup, 'before' | 'after'>;
+  readonly hooks: Hooks;
   readonly resources: ResolvedResources;
   readonly image: string;
   readonly drill?: ResolvedSnapshotDrill;
@@ -76,9 +99,8 @@ const CONTAINER: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', 
 export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, plain: PlainText): ResolvedSnapshotBackup {
   const check = new Check(scope);
   const props = check.props('backup', given);
-  const { store, before, after, metrics, toolsImage: image = pythonOf(scope).image } = props;
-  const hooks = Object.entries({ before, after }).filter(([, command]) => command !== undefined);
-  const [snapshotClass, schedule, resources, drill] = check.all(
+  const { store, metrics, toolsImage: image = pythonOf(scope).image } = props;
+  const [snapshotClass, schedule, resources, drill, hooks] = check.all(
     () => {
       check.instance('backup.store', store, BackupStore, 'BackupStore.snapshots()');
       return store._snapshotClass(check, 'backup.store');
@@ -86,14 +108,21 @@ export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, p
     () => resolveSchedule(check, 'backup', props),
     () => resolveResources(scope, props.resources, CONTAINER, { prop: 'backup.resources', minMemory: MIN_TOOL_MEMORY }),
     () => props.drill === undefined ? undefined : resolveSnapshotDrill(scope, props.drill, plain),
+    () => resolveHooks(check, props, plain),
     () => checkAppMetrics(check, metrics, () => [BACKUP_METRICS]),
     () => check.image('backup.toolsImage', image),
-    () => check.each(hooks, ([hook, command]) => {
-      check.command(`backup.${hook}`, command, 'name a program, or leave it out');
-      plain.command(`backup.${hook}`, hook, command!);
-    }),
   );
-  return { ...schedule, snapshotClass, resources, image, drill, metrics, hooks: Object.fromEntries(hooks) };
+  return { ...schedule, snapshotClass, resources, image, drill, metrics, hooks };
+}
+
+/** Checks the hooks, and returns those that are set. */
+export function resolveHooks(check: Check, { before, after }: Hooks, plain: PlainText): Hooks {
+  const hooks = Object.entries({ before, after }).filter(([, command]) => command !== undefined);
+  check.each(hooks, ([hook, command]) => {
+    check.command(`backup.${hook}`, command, 'name a program, or leave it out');
+    plain.command(`backup.${hook}`, hook, command!);
+  });
+  return Object.fromEntries(hooks);
 }
 
 /** Warns as long as the claims of members are created from a backup. */

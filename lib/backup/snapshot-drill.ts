@@ -1,18 +1,27 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import type { PlainText } from '../pod/config';
-import { Check } from '../core';
+import { Check, quote } from '../core';
 import { ContainerKind, ResolvedResources, Resources, Security, checkCommand, checkSecurity, resolveResources } from '../pod';
 import { StorageClass } from '../pod/storage';
 import { checkSchedule } from '../workload';
 
-/** A scheduled restore test of VolumeSnapshots. Its ServiceAccount may create Jobs, and so can read any Secret of the namespace. */
+/** A scheduled restore test of volumes. For VolumeSnapshots, its ServiceAccount may create Jobs, and so can read any Secret of the namespace. */
 export interface SnapshotDrill {
+  /**
+   * Whether the CronJob is created.
+   *
+   * @default true
+   */
+  readonly enabled?: boolean;
+
   /**
    * The command that verifies the restored data of one member, and exits with 0 if it is intact. Each volume is mounted at `/restore/<volume name>`,
    * a `PersistentFolder` at `/restore`. It has none of the app's variables, files and connections.
+   *
+   * @default - required for VolumeSnapshots. The drill of an object store compares checksums instead
    */
-  readonly command: string[];
+  readonly command?: string[];
 
   /**
    * The image that has the command.
@@ -31,7 +40,7 @@ export interface SnapshotDrill {
   /**
    * Requests and limits of the command.
    *
-   * @default - 100m CPU, at most 2; 256 MiB memory
+   * @default - 100m CPU, at most 2; 256 MiB memory. For an object store, `resources` of the backup
    */
   readonly resources?: Resources;
 
@@ -43,7 +52,7 @@ export interface SnapshotDrill {
   readonly security?: Security;
 
   /**
-   * The StorageClass of the temporary volumes. It needs the CSI driver of the snapshots. With the reclaim policy `Retain`, each run leaves its disks.
+   * The StorageClass of the temporary volumes. VolumeSnapshots need their CSI driver. With the reclaim policy `Retain`, each run leaves its disks.
    *
    * @default StorageClass.clusterDefault()
    */
@@ -59,10 +68,17 @@ export interface ResolvedSnapshotDrill extends Pick<SnapshotDrill, 'command' | '
 
 const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '2', memory: Size.mebibytes(256) };
 
-/** Checks the prop `backup.drill`, and applies the defaults. */
-export function resolveSnapshotDrill(scope: Construct, given: SnapshotDrill, plain: PlainText): ResolvedSnapshotDrill {
+/** Checks the prop `backup.drill`, and applies the defaults. Returns nothing for a drill that isn't enabled. */
+export function resolveSnapshotDrill(scope: Construct, given: SnapshotDrill, plain: PlainText): ResolvedSnapshotDrill | undefined {
   const check = new Check(scope);
   const props = check.props('backup.drill', given);
+  const { enabled = true, ...others } = props;
+  check.boolean('backup.drill.enabled', enabled);
+  if (!enabled) {
+    const [unused] = Object.entries(others).filter(([, value]) => value !== undefined);
+    check.that(unused === undefined, () => `backup.drill.${unused[0]} is ${quote(unused[1])}, and the drill isn't enabled: leave one of them out`);
+    return undefined;
+  }
   const { command, image, security, schedule = '0 5 * * 0', storageClass = StorageClass.clusterDefault() } = props;
   const [resources] = check.all(
     () => resolveResources(scope, props.resources, CONTAINER, { prop: 'backup.drill.resources' }),

@@ -9,7 +9,7 @@ import { SNAPSHOT_GROUP, snapshotSuffix } from '../pod/storage';
 import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, ToolPod, memberNames } from '../workload';
 import { BACKUP_METRICS, backupAlerts } from './alerts';
 import { longestInterval } from './backup-schedule';
-import type { ResolvedSnapshotBackup } from './snapshot-backup';
+import type { Hooks, ResolvedSnapshotBackup } from './snapshot-backup';
 import type { ResolvedSnapshotDrill } from './snapshot-drill';
 
 /** The volumes of a backup. */
@@ -190,13 +190,18 @@ export class SnapshotJob extends Construct {
       { apiGroup: '', resource: 'persistentvolumeclaims', verbs: ['get'], names: groups.flatMap(Object.keys) },
       this.statusPermission('patch'),
       EVENTS,
-      ...(Object.keys(hooks).length === 0 ? [] : [
-        { apiGroup: '', resource: 'pods', verbs: ['list'] },
-        // a WebSocket starts with a GET request, for which newer API servers also require `create`
-        { apiGroup: '', resource: 'pods/exec', verbs: ['get', 'create'], names: pods },
-      ]),
+      ...hookPermissions(hooks, pods),
     ];
   }
+}
+
+/** Returns the permissions with which a Job runs hooks in these pods, by default in all. */
+export function hookPermissions(hooks: Hooks, pods?: string[]): Permission[] {
+  return Object.keys(hooks).length === 0 ? [] : [
+    { apiGroup: '', resource: 'pods', verbs: ['list'] },
+    // a WebSocket starts with a GET request, for which newer API servers also require `create`
+    { apiGroup: '', resource: 'pods/exec', verbs: ['get', 'create'], names: pods },
+  ];
 }
 
 /** Returns the claims of a StatefulSet, in one group for each member. `volumes` are the names of its claim templates. */

@@ -267,7 +267,7 @@ export const STRUCTS = {
   },
   FolderBackupProps: {
     props: ['folder', 'backup'],
-    required: ['folder', 'backup'],
+    required: ['folder'],
     struct: { backup: 'SnapshotBackup' },
   },
   ForeignWorkloadOptions: {
@@ -823,14 +823,14 @@ export const STRUCTS = {
   },
   SnapshotBackup: {
     props: [
-      'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'before', 'after', 'drill', 'metrics', 'resources', 'toolsImage',
+      'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'passphrase', 'autoRecover', 'before', 'after', 'drill',
+      'metrics', 'resources', 'toolsImage',
     ],
     required: ['store'],
     struct: { retention: 'BackupRetention', drill: 'SnapshotDrill', resources: 'Resources' },
   },
   SnapshotDrill: {
-    props: ['command', 'image', 'schedule', 'resources', 'security', 'storageClass'],
-    required: ['command'],
+    props: ['enabled', 'command', 'image', 'schedule', 'resources', 'security', 'storageClass'],
     struct: { resources: 'Resources', security: 'Security' },
   },
   SnapshotSource: {

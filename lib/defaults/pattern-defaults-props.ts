@@ -49,8 +49,9 @@ export interface ResourceDefaults {
 /** Defaults for all constructs of the library in a scope. The props of a construct take precedence. */
 export interface PatternDefaultsProps {
   /**
-   * Backups to an object store for all databases, brokers and key-value stores, except caches. A construct's own `backup` with the same `store`
-   * overrides single fields, and one with another store all of them. It can't have a `path`, or fields that only some engines support.
+   * Backups to an object store for all databases, brokers, key-value stores except caches, each `StatefulApp` and each `FolderBackup`, and with a
+   * `passphrase` for the Secrets of `AppSecret.existing()`. A construct's own `backup` with the same `store` overrides single fields, and one with
+   * another store all of them. It can't have a `path`, or fields that only some engines support.
    *
    * @default - no backups
    */

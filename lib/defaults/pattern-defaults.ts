@@ -1,6 +1,8 @@
 import { Construct } from 'constructs';
+import { backUpSecret } from '../backup';
 import { Check, Defaults, STRICT, Slot, quote } from '../core';
 import { WarningReview } from '../core/manifest';
+import { SECRET_LISTENER } from '../pod/config';
 import { acknowledge } from './acknowledgement';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';
@@ -54,6 +56,9 @@ export class PatternDefaults {
       for (const [field, value] of Object.entries(fields)) {
         check.that(Defaults.set(this.scope, group, field, value), `PatternDefaults: ${group === field ? field : `${group}.${field}`} is already set for this scope: set it once, or override it in a nested scope`);
       }
+    }
+    if (props.backup !== undefined) {
+      SECRET_LISTENER.set(this.scope.node.root, backUpSecret);
     }
     WarningReview.request(this.scope);
   }

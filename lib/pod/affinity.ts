@@ -74,8 +74,8 @@ export interface PodAffinity {
 }
 
 const MAX_WEIGHT = 100;
-const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
-const PREFERRED = 'preferredDuringSchedulingIgnoredDuringExecution';
+export const REQUIRED_TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
+export const PREFERRED_TERMS = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 /** The affinities in `Scheduling`. */
 interface Affinities {
@@ -131,10 +131,10 @@ export function withAffinities(own: k8s.Affinity, scheduling: Affinities): k8s.A
 
 function withNodeTerms(own: k8s.NodeAffinity | undefined, terms: NodeAffinity[]): k8s.NodeAffinity | undefined {
   // in one term, because a node has to match only one of several
-  const matchExpressions = [...own?.[REQUIRED]?.nodeSelectorTerms[0].matchExpressions ?? [], ...terms.filter(isRequired).map(expressionOf)];
+  const matchExpressions = [...own?.[REQUIRED_TERMS]?.nodeSelectorTerms[0].matchExpressions ?? [], ...terms.filter(isRequired).map(expressionOf)];
   return unlessBlank({
-    [REQUIRED]: matchExpressions.length > 0 ? { nodeSelectorTerms: [{ matchExpressions }] } : undefined,
-    [PREFERRED]: unlessEmpty(terms.filter((term) => !isRequired(term))
+    [REQUIRED_TERMS]: matchExpressions.length > 0 ? { nodeSelectorTerms: [{ matchExpressions }] } : undefined,
+    [PREFERRED_TERMS]: unlessEmpty(terms.filter((term) => !isRequired(term))
       .map((term) => ({ weight: term.weight!, preference: { matchExpressions: [expressionOf(term)] } }))),
   });
 }
@@ -144,8 +144,8 @@ function withPodTerms(own: k8s.PodAffinity | undefined, terms: PodAffinity[]): k
     ({ topologyKey, labelSelector: { matchLabels: labels }, namespaces: unlessEmpty(namespaces) });
   const preferred = terms.filter((term) => !isRequired(term)).map((term) => ({ weight: term.weight!, podAffinityTerm: render(term) }));
   return unlessBlank({
-    [REQUIRED]: unlessEmpty([...own?.[REQUIRED] ?? [], ...terms.filter(isRequired).map(render)]),
-    [PREFERRED]: unlessEmpty([...own?.[PREFERRED] ?? [], ...preferred]),
+    [REQUIRED_TERMS]: unlessEmpty([...own?.[REQUIRED_TERMS] ?? [], ...terms.filter(isRequired).map(render)]),
+    [PREFERRED_TERMS]: unlessEmpty([...own?.[PREFERRED_TERMS] ?? [], ...preferred]),
   });
 }
 

@@ -1,4 +1,5 @@
 export * from './affinity';
+export * from './as-built';
 export * from './connection-proxy';
 export * from './container';
 export * from './environment';

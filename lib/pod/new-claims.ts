@@ -11,7 +11,8 @@ const NAME = 'prepare-claims';
 const PROGRAM = `import os, sys
 def is_new(folder):
   return os.stat(folder).st_uid == os.getuid() and all(
-    entry.name == 'lost+found' or entry.is_dir(follow_symlinks=False) and is_new(entry) for entry in os.scandir(folder))
+    entry.name.startswith(('lost+found', '.cdk8s-patterns-')) or entry.is_dir(follow_symlinks=False) and is_new(entry)
+    for entry in os.scandir(folder))
 for folder in sys.argv[1:]:
   try:
     if is_new(folder):

@@ -65,7 +65,7 @@ export class Volumes {
     return [...this.resolved.values()].flatMap(({ source }) => source.claim ?? []);
   }
 
-  /** The folders that only one node can use. */
+  /** The mounted folders. */
   public get folders(): PersistentFolder[] {
     return [...new Set([...this.resolved.values()].flatMap(({ source }) => source.folder ?? []))];
   }

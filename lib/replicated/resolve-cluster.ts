@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { resolveBackup, resolveRestore } from '../backup';
+import { resolveBackup, resolveRestore, warnOfUnencryptedBackup, withDeadlineFor } from '../backup';
 import { Credentials, PlainText } from '../pod/config';
 import { Check, Defaults, Labels, attempt, isLabelValue, isPlain, quote } from '../core';
 import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
@@ -11,10 +11,9 @@ import {
   resolveStorage,
 } from '../workload';
 import { checkBackupSupport } from './backup-check';
-import { withDeadlineFor } from './backup-deadline';
 import type { Cluster } from './cluster';
 import { ClusterKind, DATABASE, LoginProps } from './cluster-kind';
-import { warnOfOmissions, warnOfUnencryptedBackup, withDataDefaults } from './data-defaults';
+import { warnOfOmissions, withDataDefaults } from './data-defaults';
 import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';

@@ -7,7 +7,8 @@ const VOLUMES = '/restored';
 const PROGRAM = `import os, sys
 def is_empty(folder):
   return os.access(folder, os.R_OK | os.X_OK) and all(
-    entry.name == 'lost+found' or entry.is_dir(follow_symlinks=False) and is_empty(entry)
+    entry.name.startswith(('lost+found', '.cdk8s-patterns-'))
+    or entry.is_dir(follow_symlinks=False) and is_empty(entry)
     for entry in os.scandir(folder))
 folders = sys.argv[1:]
 if folders and all(map(is_empty, folders)):

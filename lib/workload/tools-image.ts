@@ -1,5 +1,6 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
+import { PYTHON_IMAGE } from '../analysis/objects';
 import { Defaults } from '../core';
 
 /** The image for the library's Python programs: the Job that generates Secrets, and the controller of an engine. */
@@ -31,7 +32,7 @@ export const MIN_TOOL_MEMORY = Size.mebibytes(32);
 
 /** The official Python image, with a user id that images and nodes don't use. */
 export const PYTHON: Required<ToolsImage> = {
-  image: 'docker.io/library/python:3.13.18-alpine3.24', user: 10001, interpreter: ['python3'], memory: MIN_TOOL_MEMORY,
+  image: PYTHON_IMAGE, user: 10001, interpreter: ['python3'], memory: MIN_TOOL_MEMORY,
 };
 
 /** Part of the pod template of a `OneOffJob`, which would run again with another. It must never change. */

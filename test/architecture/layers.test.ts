@@ -13,8 +13,8 @@ const LAYERS = [
   'app/exposure', 'app', 'app/migration',
   'replicated/pooler', 'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
   'defaults', '.',
-  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/cluster', 'cli/topology', 'cli/progress', 'cli/releases',
-  'cli/databases/default-instance', 'cli/databases', 'cli/commands', 'cli', 'cli/jest',
+  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/cluster', 'cli/topology', 'cli/progress', 'cli/stores', 'cli/releases',
+  'cli/databases/default-instance', 'cli/databases', 'cli/volumes', 'cli/commands', 'cli', 'cli/jest',
 ];
 
 /** Imports that the order would allow, and that tie independent parts together. */

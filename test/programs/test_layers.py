@@ -15,10 +15,11 @@ SHARED = [
     'common', 'daemon', 'credentials', 'metrics', 'metrics.controller', 'expansion',
     'engine', 'engine.member', 'engine.controller',
     'backup', 'backup.store', 'backup.job', 'backup.snapshots', 'backup.controller', 'backup.past',
+    'backup.restic',
 ]
 # Each of these is above the shared layers, and imports none of the others.
 INDEPENDENT = [
-    ['jobs'], ['rollback'], ['prove'], ['postgresql.dumps'],
+    ['archive'], ['jobs'], ['rollback'], ['prove'], ['postgresql.dumps'],
     ['mysql', 'mysql.member', 'mysql.controller', 'mysql.backup', 'mysql.past'],
     ['postgresql', 'postgresql.member', 'postgresql.controller', 'postgresql.exporter', 'postgresql.importer.catalog', 'postgresql.importer',
      'postgresql.backup', 'postgresql.backup.member', 'postgresql.backup.job', 'postgresql.upgrade', 'postgresql.past'],

@@ -1,5 +1,5 @@
-import { KubeObject, typeOf } from '../objects';
-import { ClusterView, OPERATOR_CLUSTER, Status, constructName, leadsTo } from '../status';
+import { KubeObject, claimsOf, podTemplateOf, typeOf } from '../objects';
+import { ClusterView, OPERATOR_CLUSTER, Status, constructName, isResticStatus, leadsTo } from '../status';
 import { ObjectChange, ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../updates';
 
 const CLIENTS = ['job', 'launcher', 'stateful', 'web', 'worker'];
@@ -10,7 +10,7 @@ export const constructOf = (object: KubeObject): string => `${namespaceOf(object
 /** Whether an object overrides `replicas` for as long as it exists. */
 export const isAutoscaler = (object: KubeObject): boolean => ['HorizontalPodAutoscaler', 'ScaledObject.keda.sh'].includes(typeOf(object));
 
-/** Returns the new apps that would crash without a database, a broker or a store, and the objects of these servers. */
+/** Returns the new apps that would crash or wait without a database, a broker, a store or a restored folder, and the objects of these servers. */
 export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers: KubeObject[]; clients: KubeObject[] } {
   const view = new ClusterView({ now: 0, namespaces: [], live: manifests, unread: [], logs: {} });
   const added = manifests.filter((object) => !live.get(idOf(object)));
@@ -19,8 +19,12 @@ export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers:
   // the launcher of a BootstrapJob starts the pods of a CronJob
   const connects = (app: KubeObject, store: KubeObject): boolean =>
     leadsTo(view, (componentOf(app) === 'launcher' && view.find('CronJob', constructName(app), app)) || app, store);
-  const needed = stores.filter((store) => apps.some((app) => connects(app, store))).map(constructOf);
-  const waiting = apps.filter((app) => stores.some((store) => connects(app, store)));
+  const folders = manifests.filter(isResticStatus);
+  const needs = (app: KubeObject, server: KubeObject): boolean => folders.includes(server)
+    ? namespaceOf(app) === namespaceOf(server) && claimsOf(podTemplateOf(app).spec).includes(constructName(server))
+    : connects(app, server);
+  const needed = [...stores, ...folders].filter((server) => apps.some((app) => needs(app, server))).map(constructOf);
+  const waiting = apps.filter((app) => [...stores, ...folders].some((server) => needs(app, server)));
   const autoscalers = added.filter((object) => isAutoscaler(object) && waiting.map(constructOf).includes(constructOf(object)));
   const clients = [...waiting, ...autoscalers];
   return { clients, servers: manifests.filter((object) => needed.includes(constructOf(object)) && !clients.includes(object)) };

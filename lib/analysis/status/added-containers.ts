@@ -12,7 +12,8 @@ export interface AddedContainer {
 /** By the name and the command. A user's container may have the same name. */
 const ADDED: [pattern: RegExp, added: AddedContainer][] = [
   [/^proxy-\S+ sh -c [^]*\nexec haproxy /, { imageProp: 'registryMirrors', kind: 'helpers' }],
-  [/^(prepare|check-restored)-claims python3 /, { imageProp: 'toolsImage' }],
+  [/^install-restic cp /, { imageProp: 'registryMirrors' }],
+  [/^((prepare|check-restored)-claims|await-files) python3 /, { imageProp: 'toolsImage' }],
   [/^\S+ python3 \/etc\/(volume-usage|migration)\//, { imageProp: 'toolsImage', kind: 'tools' }],
 ];
 

@@ -14,3 +14,4 @@ export { isError, linesOf } from './logs/log-lines';
 export { OTHER_PASSPHRASE } from './remarks';
 export * from './memory-use';
 export * from './tasks';
+export { isResticStatus } from './restic-backups';

@@ -5,6 +5,7 @@ import { ClusterView, conditionOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnoseCronJob, diagnoseJob } from './jobs';
 import { OPERATOR_CLUSTER, progressOf } from './progress';
+import { diagnoseResticStatus } from './restic-backups';
 import { diagnoseWorkload } from './workloads';
 
 type Rule = (view: ClusterView, object: KubeObject) => Diagnosis[];
@@ -14,7 +15,7 @@ export const WORKLOADS = ['StatefulSet', OPERATOR_CLUSTER, 'Deployment', 'Daemon
 
 /** Types that are done as soon as they exist. The pods that mount a claim show its faults. */
 const PASSIVE = [
-  'ClusterRole', 'ClusterRoleBinding', 'ConfigMap', 'LimitRange', 'Namespace', 'NetworkPolicy', 'PersistentVolumeClaim', 'PodDisruptionBudget',
+  'ClusterRole', 'ClusterRoleBinding', 'LimitRange', 'Namespace', 'NetworkPolicy', 'PersistentVolumeClaim', 'PodDisruptionBudget',
   'PriorityClass', 'ResourceQuota', 'Role', 'RoleBinding', 'ServiceAccount', 'StorageClass', 'VolumeAttributesClass',
 ];
 
@@ -26,6 +27,7 @@ export const RULES = new Map<string, Rule>([
   ['Job', diagnoseJob],
   ['Pod', diagnoseBarePod],
   ['CronJob', diagnoseCronJob],
+  ['ConfigMap', diagnoseResticStatus],
   ['Service', loadBalancer],
   ['Ingress', ingress],
   ['Gateway', hasCondition('Programmed')],

@@ -4,7 +4,7 @@ import { mainContainerOf } from './versions';
 
 const MEBIBYTE = 1024 ** 2;
 /** The pods of a construct that only help it. */
-const HELPERS = ['backup', 'controller', 'credentials', 'drill', 'expansion', 'import', 'pooler'];
+const HELPERS = ['backup', 'backups', 'controller', 'credentials', 'drill', 'expansion', 'import', 'pooler'];
 
 /**
  * Returns a text such as `180/512Mi` for each construct and task, by `namespace/name`. It is that of the main container

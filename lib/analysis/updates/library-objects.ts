@@ -19,6 +19,8 @@ export const AWAIT_ROLLOUT = 'await-rollout';
 export const AWAIT_SERVERS = 'await-servers';
 /** The container that opens the gate after a `Migration` with `before`. */
 export const RECORD_MIGRATION = 'record-migration';
+/** The names of the volumes by which a Job mounts the Secrets that it backs up begin with it. */
+export const SECRET_VOLUME = 'backed-up';
 
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {
@@ -48,7 +50,7 @@ function isOfLibrary(object: KubeObject): boolean {
 
 /** Whether a workload is one of this library's reconcile loops, which have no data and serve no client. */
 export function isController(object: KubeObject): boolean {
-  return ['controller', 'expansion', 'import'].includes(componentOf(object)!);
+  return ['backups', 'controller', 'expansion', 'import'].includes(componentOf(object)!);
 }
 
 /** Whether this library has rendered an object for the members of a database, a broker or a key-value store. */
@@ -94,7 +96,13 @@ export function generatedSecretNames(configMap: KubeObject): string[] {
   }
 }
 
-/** Whether an object is the ReplicaSet that runs a first backup. It repeats a CronJob, and serves no client. */
+/** Whether an object is the ReplicaSet that runs a first backup, or restores a volume. It repeats a CronJob, and serves no client. */
 export function isBackupPod({ kind, metadata }: KubeObject): boolean {
-  return kind === 'ReplicaSet' && /-backup-now$/.test(metadata.name);
+  return kind === 'ReplicaSet' && /-backup(-\d+)?-now$/.test(metadata.name);
+}
+
+/** Returns the Secrets that a workload mounts only to back them up. */
+export function backedUpSecrets(workload: KubeObject): string[] {
+  const volumes: any[] = componentOf(workload) === 'backup' ? podTemplateOf(workload)?.spec?.volumes ?? [] : [];
+  return volumes.filter(({ name }) => name.startsWith(SECRET_VOLUME)).flatMap(({ secret }) => secret?.secretName ?? []);
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import type { Readable, Writable } from 'stream';
 import { exitOf } from '../system';
-import type { Server } from './server';
+import type { Container } from './server';
 import { EXIT_LINE, execAfterLine } from './transfer';
 
 /**
@@ -30,7 +30,7 @@ export interface ProgramEnd {
 }
 
 /** Runs a program beside the server, and returns when that has ended, whatever input is left. */
-export async function runFed(server: Server, command: string[], streams: ProgramStreams): Promise<ProgramEnd> {
+export async function runFed(server: Container, command: string[], streams: ProgramStreams): Promise<ProgramEnd> {
   const mark = `end-of-program-${randomBytes(8).toString('hex')}`;
   const exec = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...command]);
   const isDetached = streams.signal !== undefined && process.platform !== 'win32';

@@ -7,6 +7,8 @@ export * from './instance';
 export * from './past/on-demand';
 export { ROWS_HARMS } from './past/rows/notes';
 export * from './past/rows/write-rows';
+export { parseTime } from './past/time';
 export * from './products';
 export * from './server';
 export { shellClientOf } from './clients';
+export { clusterOf, placeOf } from './transfer';

@@ -19,13 +19,18 @@ export interface Database {
   readonly secretName: string;
 }
 
-/** A container with a running server and its clients. */
-export interface Server {
+/** A running container. */
+export interface Container {
   readonly session: Session;
+  readonly pod: string;
+  /** The name of the container, which for a server is that of its engine. */
+  readonly engine: string;
+}
+
+/** A container with a running server and its clients. */
+export interface Server extends Container {
   /** The name of its construct. */
   readonly name: string;
-  readonly engine: string;
-  readonly pod: string;
   /** The command of its client, with all privileges. */
   readonly client: string[];
   readonly database?: Database;
@@ -68,7 +73,7 @@ export async function serverCalled(
 }
 
 /** Returns the arguments of kubectl that run a command beside the server. */
-export function execIn({ pod, engine, session }: Server, command: string[], ...flags: string[]): string[] {
+export function execIn({ pod, engine, session }: Container, command: string[], ...flags: string[]): string[] {
   return ['exec', pod, `--namespace=${session.namespace}`, `--container=${engine}`, ...flags, '--', ...command];
 }
 

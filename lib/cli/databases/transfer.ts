@@ -2,7 +2,7 @@ import type { ChildProcess } from 'child_process';
 import { createInterface } from 'readline';
 import { exitOf } from '../system';
 import { InputError } from '../terminal';
-import { Database, Server, execIn } from './server';
+import { Container, Database, Server, execIn } from './server';
 
 /** kubectl's own line after the error of a program. */
 export const EXIT_LINE = /^command terminated with exit code \d+$/;
@@ -27,14 +27,18 @@ export function requireChoice({ name, choices }: Server, task: string): void {
 }
 
 /** Returns a database's name for messages, with its namespace and its cluster. */
-export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
-  const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
+export function placeOf({ name, database, session }: Server): string {
   const owner = database!.name === name ? '' : ` of ${name}`;
-  return `the database ${database!.name}${owner} in the namespace ${namespace} of ${cluster}`;
+  return `the database ${database!.name}${owner} in the namespace ${session.namespace} of ${clusterOf(session)}`;
+}
+
+/** Returns the name of a session's cluster for messages. */
+export function clusterOf({ kubectl: { context } }: Container['session']): string {
+  return context === undefined ? 'this pod\'s cluster' : `the cluster '${context}'`;
 }
 
 /** Like `execIn`, for a command that starts after a line of input. kubectl can discard output that comes earlier. */
-export function execAfterLine(server: Server, command: string[]): string[] {
+export function execAfterLine(server: Container, command: string[]): string[] {
   return execIn(server, ['sh', '-c', 'read -r _ && exec "$@"', 'sh', ...command], '--stdin');
 }
 

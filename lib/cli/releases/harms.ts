@@ -9,7 +9,9 @@ import { shortCommit, undoneIn } from './past-deploys';
 import type { Cargo } from './site';
 
 /** The values of `--allow` beside the rules of `diff`. */
-export const RELEASE_HARMS = ['older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace'];
+export const RELEASE_HARMS = [
+  'older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace', 'other-secret-values',
+];
 
 /** Returns the harms of files that go to another place than the user may think. */
 export function misplaced(manifests: Manifests[], namespace: string | undefined): Harm[] {

@@ -13,6 +13,7 @@ import { Plan, planOf, planText, unchangedOf } from './plan';
 import { deployOf } from './provenance';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import { secretNotice } from './secret-notice';
+import { recoverSecrets } from './secret-recovery';
 import type { Site, Survey } from './site';
 
 const POLL_SECONDS = 2;
@@ -27,6 +28,8 @@ export interface Approved {
 export class Preparation {
   /** The text of the last plan, and whether the user has confirmed it. */
   private shown = { text: '', isConfirmed: false };
+  /** Whether Secrets were restored. */
+  private recovery?: Promise<boolean>;
 
   constructor(
     private readonly site: Site, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
@@ -35,8 +38,10 @@ export class Preparation {
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
   public async run(): Promise<Approved | ExitCode> {
     await this.awaitTurn();
-    const [before, ofSecrets] = await Promise.all([this.site.survey(), missingSecrets(this.site)]);
+    const [before, missing] = await Promise.all([this.site.survey(), missingSecrets(this.site)]);
     this.site.cargo.check?.(this.site, before);
+    this.recovery ??= recoverSecrets(this.site, before.live, this.invocation, this.signal);
+    const ofSecrets = await this.recovery ? await missingSecrets(this.site) : missing;
     const plan = planOf(before, this.invocation.options, [...this.site.source.duplicates, ...ofSecrets]);
     checkOwners(this.site, before, plan, this.invocation.options['take-over']);
     this.show({ plan, before });

@@ -8,6 +8,8 @@ import { alsoAnnotateLate } from '../../core/manifest';
 /** By `namespace/name`. */
 type Secrets = Map<string, Set<string>>;
 
+/** Is called for each declaration in an app. */
+export const SECRET_LISTENER = new Slot<(scope: Construct, name: string) => void>('secret-listener');
 const EXISTING = new Slot<Secrets>('existing-secrets');
 
 /**
@@ -22,6 +24,7 @@ export function declareExisting(scope: Construct, name: string, keys: string[]):
   });
   const declared = ensureEntry(secrets, `${Chart.of(scope).namespace ?? ''}/${name}`, () => new Set<string>());
   keys.forEach((key) => declared.add(key));
+  SECRET_LISTENER.get(scope.node.root)?.(scope, name);
 }
 
 function annotationOf(object: ApiObject, manifest: any, secrets: Secrets): { [key: string]: string } | undefined {
@@ -30,7 +33,7 @@ function annotationOf(object: ApiObject, manifest: any, secrets: Secrets): { [ke
   const isBackup = pod !== undefined && componentOf(manifest) === 'backup';
   const needed = new Map<string, Set<string>>();
   for (const { type, name, part, read, optional } of pod ? targetsOfPod(pod) : []) {
-    const isNeeded = type === 'Secret' && read !== undefined && (!optional || isBackup);
+    const isNeeded = type === 'Secret' && read !== undefined && (!optional || (isBackup && part !== undefined));
     const declared = isNeeded && secrets.get(`${object.chart.namespace ?? ''}/${name}`);
     for (const key of !declared ? [] : part === undefined ? declared : [part.replace('key ', '')]) {
       ensureEntry(needed, name, () => new Set<string>()).add(key);

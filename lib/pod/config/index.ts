@@ -3,6 +3,7 @@ export * from './app-secret';
 export * from './cert-manager';
 export * from './configuration';
 export * from './credentials';
+export { SECRET_LISTENER } from './declared-secrets';
 export * from './derived-keys';
 export * from './env-from';
 export * from './expansion';

@@ -81,6 +81,8 @@ export interface PersistentFolderProps {
 
 /** Whether other pods may use the files of a workload at the same time. */
 export const SHARES_FOLDERS = new Slot<boolean>('shares-folders');
+/** The object with the pods of a construct that mounts a folder. */
+export const MOUNTING_OBJECT = new Slot<ApiObject>('mounting-object');
 const MIN_SIZE = Size.mebibytes(1);
 
 /**
@@ -99,11 +101,21 @@ export class PersistentFolder extends Construct {
   public readonly claim: ApiObject;
 
   /**
-   * Whether it has a `FolderBackup`.
+   * Its `FolderBackup`, and whether that restores an empty volume.
    *
    * @internal
    */
-  public _hasBackup = false;
+  public _backup?: { readonly scope: Construct; readonly restores: boolean };
+  /**
+   * @internal
+   */
+  public readonly _size: Size;
+  /**
+   * Whether the pod of a backup can write to it beside those of the app.
+   *
+   * @internal
+   */
+  public readonly _allowsSecondWriter: boolean;
 
   private readonly users = new Set<Construct>();
   private readonly isForOnePod: boolean;
@@ -128,6 +140,8 @@ export class PersistentFolder extends Construct {
     this.name = name;
     this.shared = shared;
     this.isForOnePod = accessModes.includes(AccessMode.READ_WRITE_ONCE_POD);
+    this._size = size;
+    this._allowsSecondWriter = [AccessMode.READ_WRITE_ONCE, AccessMode.READ_WRITE_MANY].some((mode) => accessModes.includes(mode));
     this.claim = emit(this, 'Resource', Kube.PersistentVolumeClaim, {
       metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: NOT_DELETED },
       props: {
@@ -142,9 +156,26 @@ export class PersistentFolder extends Construct {
       },
     });
     this.node.defaultChild = this.claim;
-    atSynthesis(this, () => this._hasBackup || warnOfMissingBackup(this,
-      `it has no backup: add new FolderBackup(chart, '${name}-backup', `
-      + '{ folder, backup: { store: BackupStore.snapshots(), metrics: Metrics.prometheus() } })', warnNow));
+    atSynthesis(this, () => this._backup !== undefined || warnOfMissingBackup(this,
+      `it has no backup: add new FolderBackup(chart, '${name}-backup', { folder }), with a backup there or in PatternDefaults`, warnNow));
+  }
+
+  /**
+   * The label of the pods that mount it.
+   *
+   * @internal
+   */
+  public get _label(): { [key: string]: string } {
+    return { [`folder.cdk8s-patterns/${this.name}`]: 'true' };
+  }
+
+  /**
+   * Whether its pods have to wait for a restore.
+   *
+   * @internal
+   */
+  public get _isRestored(): boolean {
+    return this._backup?.restores === true && isInTree(this._backup.scope);
   }
 
   /**

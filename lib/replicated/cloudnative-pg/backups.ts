@@ -1,10 +1,10 @@
 import { Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { BackupStoreType, ClusterBackup, StoreAccess, overlap } from '../../backup';
+import { BackupStoreType, ClusterBackup, StoreAccess, overlap, warnOfUnencryptedBackup } from '../../backup';
 import { Check } from '../../core';
 import { ContainerKind, ResolvedResources, renderResources, resolveResources } from '../../pod';
-import { ReplicatedDatabase, checkTogether, warnOfUnencryptedBackup } from '..';
+import { ReplicatedDatabase, checkTogether } from '..';
 import { cronFieldsOf, intervalOf } from '../../workload';
 import { CNPG } from './cloudnative-pg';
 import { BarmanStore, PLUGIN, RegionSettings, barmanStore } from './object-store';

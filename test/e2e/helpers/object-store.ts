@@ -45,10 +45,10 @@ let cached: ReturnType<typeof readAccess> | undefined;
 const access = () => cached ??= readAccess();
 
 /** Copies the keys and the CA of the store into the app's namespace. */
-export async function installStoreSecret(): Promise<void> {
+export async function installStoreSecret(namespace = NAMESPACE): Promise<void> {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: key, 'ca.crt': ca } = (await access()).entries;
   const stringData = { 'access-key-id': id, 'secret-access-key': key, 'ca.crt': ca, 'passphrase': 'only for the end-to-end tests' };
-  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: SECRET }, stringData }));
+  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: SECRET }, stringData }), '-n', namespace);
 }
 
 /** Waits for the backup that the controller starts by itself. */

@@ -9,9 +9,9 @@ import type { Change, Update } from '../update';
 
 const INSTANCE = 'app.kubernetes.io/instance';
 
-/** Changes of `restoreFrom` and `backup` that an existing database or broker doesn't follow, or that cost backups. */
+/** Changes of `restoreFrom` and `backup` that an existing database, broker or volume doesn't follow, or that cost backups. */
 export function* backups(change: Change, update: Update): Iterable<Finding> {
-  if (change.type === 'StatefulSet') {
+  if (change.type === 'StatefulSet' || (change.type === 'PersistentVolumeClaim' && componentOf(change.after) === 'files')) {
     const [old, next] = [update.before, update.after].map((objects) => configOf(change.after, objects));
     yield* restoreSource(change, update, old, next);
     yield* backupPath(change, update, old.backup, next.backup);
@@ -43,12 +43,12 @@ function* restoreSource({ before, after, status }: Change, update: Update, old: 
 function* backupPath({ after, status }: Change, update: Update, old: any, next: any): Iterable<Finding> {
   const [wasRunning, isRunning] = [update.before, update.after].map((objects) => ofInstance(after, objects, 'CronJob')
     .some((job) => componentOf(job) === 'backup' && !job.spec.suspend));
-  if (wasRunning && !isRunning && after.spec.replicas > 0) {
+  if (wasRunning && !isRunning && after.spec.replicas !== 0) {
     yield finding('backups-stopped', after, 'backup is removed or suspended, so later changes of the data have no backup',
       { solution: 'keep backup, unless the data can be rebuilt' });
   }
   if (!isSamePath(old, next)) {
-    yield* old && next && (status === undefined || status.readyReplicas > 0) ? [
+    yield* old && next && (status === undefined || status.readyReplicas > 0 || status.phase === 'Bound') ? [
       finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
         { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' }),
     ] : [];

@@ -1,10 +1,9 @@
-import { containersOf, followsPodsOf, podTemplateOf } from '../../objects';
+import { containersOf, followsPodsOf, podTemplateOf, claimsOf } from '../../objects';
 import { growth, membersOf } from '../claims';
 import { differences } from '../differences';
 import { Finding, finding, kubectl, kubectlIn, listed } from '../finding';
 import { hasController, isController, withoutHookPrograms } from '../library-objects';
 import { idFor, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 import { Change, Update, templateChanges } from '../update';
 import { isRejected } from './rejections';
 
@@ -84,18 +83,17 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
 function* obstacles({ type, before, after, status }: Change, update: Update): Iterable<Finding> {
   const { strategy, replicas, template, podManagementPolicy } = after.spec;
   if (type === 'Deployment' && strategy.type === 'RollingUpdate' && Number.parseInt(strategy.rollingUpdate.maxSurge) !== 0) {
-    const claims = (pod: any) => mapsIn(pod.volumes).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
     const modesOf = (name: string): string[] | undefined =>
       update.after.get(idFor('PersistentVolumeClaim', namespaceOf(after), name))?.spec.accessModes;
     const isBlocking = (name: string): boolean => {
-      const neighbours = [...replicas > 1 ? [template] : [], ...claims(before.spec.template.spec).includes(name) ? [before.spec.template] : []];
+      const neighbours = [...replicas > 1 ? [template] : [], ...claimsOf(before.spec.template.spec).includes(name) ? [before.spec.template] : []];
       return neighbours.some((other) => modesOf(name)?.every((mode) =>
         mode === 'ReadWriteOncePod' || (mode === 'ReadWriteOnce' && !followsPodsOf(template, other))));
     };
     const solution = followsPodsOf(template)
       ? 'deploy once with one pod and the strategy Recreate, or delete the old pods after the apply'
       : 'use one pod with the strategy Recreate, or a StatefulSet';
-    yield* claims(template.spec).filter(isBlocking).map((name) =>
+    yield* claimsOf(template.spec).filter(isBlocking).map((name) =>
       finding('rollout-blocked', after, `a new pod on another node waits for the ReadWriteOnce claim ${name}`, { solution }));
   }
   const isStuck = status?.updatedReplicas > 0 && status.updateRevision !== status.currentRevision

@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf } from '../../../analysis/objects';
+import { claimsOf, containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf } from '../../../analysis/objects';
 import { addedContainer, mainContainerOf } from '../../../analysis/status';
 import { AWAIT_SERVERS, ObjectSet } from '../../../analysis/updates';
 import { InputError } from '../../terminal';
@@ -88,7 +88,7 @@ export function checkVolumes({ name, workload, version }: Source, pod: k8s.PodSp
     throw unshared(template.metadata.name, 'belongs to one of its pods');
   }
   const usable = [...SHARED_MODES, ...followsPodsOf(podTemplateOf(version)) ? ['ReadWriteOnce'] : []];
-  for (const claim of pod.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ?? []) {
+  for (const claim of claimsOf(pod)) {
     const found = objects.ofType('PersistentVolumeClaim').find(({ metadata }) => metadata.name === claim);
     const modes: string[] | undefined = found?.spec.accessModes;
     if (modes !== undefined && !modes.some((mode) => usable.includes(mode))) {

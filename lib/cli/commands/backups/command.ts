@@ -1,19 +1,15 @@
 import { randomBytes } from 'crypto';
 import { CLUSTER_OPTIONS, Session, callerOf, manifestsOf, nameAndSources, openSession } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
+import {
+  Location, PROPS, RUN, STORE_RESOURCES, TemporaryPod, findLocation, listingObjects, runNow, storeSecrets,
+} from '../../stores';
 import { untilStopped } from '../../system';
 import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf } from '../../terminal';
 import { listerOf } from './lister';
 import { isSound, listingText, parseListing } from './listing';
-import { POLICIES, RUN, listingObjects } from './listing-pod';
-import { ListingRun } from './listing-run';
-import { Location, PROPS, findLocation, storeSources } from './location';
-import { runNow } from './manual-run';
 
 const LISTING_TIMEOUT = '5m';
-const RESOURCES = ['ConfigMap', 'CronJob.batch', 'Deployment.apps', 'StatefulSet.apps', ...Object.keys(POLICIES)];
-/** The folder of each prop's keys in the volume of the stores. */
-const FOLDERS: { [prop: string]: string } = { backup: 'store/', restoreFrom: 'source/' };
 
 export const command: Command = {
   usage: ['[NAME] [SOURCE...]', '[NAME] --cluster', '[NAME] --now', '[NAME] --drill'],
@@ -51,8 +47,8 @@ export const command: Command = {
       return ExitCode.OK;
     }
     const placed = { ...invocation, options: { ...options, namespace: options.namespace ?? location.namespace } };
-    const run = new ListingRun(callerOf(session ?? await openSession(placed, { builtInOnly: true })), objects);
-    await run.checkSecrets(secretsOf(location));
+    const run = new TemporaryPod(callerOf(session ?? await openSession(placed, { builtInOnly: true })), objects);
+    await run.checkSecrets(storeSecrets(location));
     const leftovers: string[] = [];
     const listing = parseListing(await untilStopped(invocation, (signal) => run.log(signal)
       .catch((error) => Promise.reject(error === signal.reason ? new InputError(error.message) : error))
@@ -90,11 +86,6 @@ async function locate(invocation: Invocation): Promise<{ location: Location; ses
     return { location: findLocation(objects, 'the manifests', name, options.of) };
   }
   const session = await openSession(invocation);
-  const objects = await session.cluster.list(RESOURCES, session.namespace, `!${RUN}`);
+  const objects = await session.cluster.list(STORE_RESOURCES, session.namespace, `!${RUN}`);
   return { location: findLocation(objects, `the namespace ${session.namespace}`, name, options.of), session };
-}
-
-function secretsOf({ user, prop }: Location): string[] {
-  const secrets = storeSources(user).flatMap(({ secret }) => secret ?? []);
-  return [...new Set(secrets.filter(({ items }) => items?.[0].path.startsWith(FOLDERS[prop])).map(({ name }) => name))];
 }

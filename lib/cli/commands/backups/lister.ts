@@ -1,23 +1,9 @@
-import { KubeObject, parseQuantity, podTemplateOf } from '../../../analysis/objects';
+import { parseQuantity, podTemplateOf } from '../../../analysis/objects';
 import { PRODUCTS } from '../../databases';
+import { Lister, Location, hostIn, programOf } from '../../stores';
 import { InputError } from '../../terminal';
-import { Location, STORE_VOLUME } from './location';
 
-/** The program that lists a path, with what it needs to run. */
-export interface Lister {
-  /** The `spec` of a pod whose image can run it. */
-  readonly pod: any;
-  /** The container of that pod with the image and its user. */
-  readonly host: any;
-  readonly command: string[];
-  readonly resources: object;
-  readonly mounts: any[];
-  readonly volumes: any[];
-  /** The candidates for the ConfigMaps of the volumes. */
-  readonly objects: KubeObject[];
-}
-
-/** Marks the backup CronJob of a custom engine whose command takes the argument `list`. */
+/** Marks a backup CronJob of volumes, of Secrets or of a custom engine, whose command takes the argument `list`. */
 const LISTS = 'cdk8s-patterns/lists-backups';
 
 /**
@@ -25,8 +11,7 @@ const LISTS = 'cdk8s-patterns/lists-backups';
  * and the Job of an earlier release would ignore the argument, and take a backup.
  */
 export async function listerOf({ name, user, cronJob, neighbours }: Location): Promise<Lister> {
-  const { metadata, spec: pod } = podTemplateOf(cronJob ?? user);
-  const host = pod.containers.find(({ volumeMounts = [] }) => volumeMounts.some((mount: any) => mount.name === STORE_VOLUME));
+  const [{ metadata }, { pod, host }] = [podTemplateOf(cronJob ?? user), hostIn(cronJob ?? user)];
   if (cronJob?.metadata.annotations?.[LISTS]) {
     return { pod, host, ...programOf(cronJob), objects: neighbours };
   }
@@ -47,14 +32,4 @@ export async function listerOf({ name, user, cronJob, neighbours }: Location): P
 
 function memoryOf(resources: any): number {
   return parseQuantity(resources?.limits?.memory) ?? 0;
-}
-
-/** Without the scratch volume, which is as large as the data, and the CAs of members, which may be gone. */
-function programOf(cronJob: KubeObject): Pick<Lister, 'command' | 'resources' | 'mounts' | 'volumes'> {
-  const { containers: [{ command, args = [], resources, volumeMounts }], volumes: all } = podTemplateOf(cronJob).spec;
-  const needed = all.filter(({ ephemeral, secret }: any) =>
-    !ephemeral && !secret?.secretName.endsWith('-generated-ca'));
-  const mounts = volumeMounts.filter((mount: any) => needed.some(({ name }: any) => name === mount.name));
-  const volumes = all.filter(({ name }: any) => mounts.some((mount: any) => mount.name === name));
-  return { command: [...command, ...args], resources, mounts, volumes };
 }

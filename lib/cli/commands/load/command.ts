@@ -4,17 +4,19 @@ import { isatty } from 'tty';
 import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, UNCONFIRMED_LOSS, openSession } from '../../cluster';
 import { LOAD_HARMS, confirmReplacement, load, serverCalled } from '../../databases';
 import { Command, ExitCode, InputError, allowOption } from '../../terminal';
+import { FILES_IN_USE, IMAGE_OPTION, checkOptions, claimInstead, loadFiles } from '../../volumes';
 
 const BUFFER_BYTES = 256 * 1024;
 
 export const command: Command = {
   usage: ['NAME [FILE] [options]'],
   details: 'Without FILE, it reads standard input. It takes a dump of pg_dump, mysqldump or mariadb-dump,\n'
-    + 'or a script of SQL, with or without gzip.',
+    + 'or a script of SQL, with or without gzip. If NAME is a folder or a claim, it adds the files of a tar stream.',
   options: {
-    replace: { description: 'Drops all tables of the database, once the input has loaded' },
+    replace: { description: 'Drops all tables of the database once the input has loaded, or overwrites files that differ' },
     database: { value: 'NAME', description: 'The database, if several are declared' },
-    allow: allowOption([...LOAD_HARMS, UNCONFIRMED_LOSS]),
+    ...IMAGE_OPTION,
+    allow: allowOption([...LOAD_HARMS, FILES_IN_USE, UNCONFIRMED_LOSS]),
     ...CONFIRM_OPTIONS,
     ...NAMESPACE_OPTIONS,
   },
@@ -24,7 +26,13 @@ export const command: Command = {
       throw new InputError(`load takes one FILE, got also '${others[0]}': load one after the other`);
     }
     const input = inputOf(file);
-    const server = await serverCalled(name, await openSession(invocation, { writes: true }), options.database);
+    const session = await openSession(invocation, { writes: true });
+    const server = await serverCalled(name, session, options.database).catch((error) => claimInstead(error, name, session));
+    checkOptions(server, invocation);
+    if ('users' in server) {
+      await loadFiles(server, input, invocation);
+      return ExitCode.OK;
+    }
     await confirmReplacement(server, invocation);
     await load(server, input, invocation);
     return ExitCode.OK;

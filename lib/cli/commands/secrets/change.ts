@@ -1,13 +1,13 @@
 import { constructName } from '../../../analysis/status';
 import { ObjectSet, listed } from '../../../analysis/updates';
-import { Session, commandFor } from '../../cluster';
+import { Changes, SecretStore, Session, commandFor, secretCalled, valuesOf } from '../../cluster';
 import { Reading, StatusReader } from '../../progress';
 import { ExitCode, Invocation, secondsOf, stopAt } from '../../terminal';
+import { backUp } from './backup';
 import { checkChanges, checkOwner, checkValues, harmsOf } from './guards';
 import { awaitServer, checkPassword, isRotation } from './password';
 import { Readers } from './readers';
 import { restart } from './restart';
-import { Changes, SecretStore, secretCalled, valuesOf } from './secret-store';
 
 /** The Secret of the project of `init`. */
 export const SETTINGS = 'settings';
@@ -68,17 +68,19 @@ export class SecretChange {
     for (const key of [...changes.keys()].filter((one) => changes.get(one) && readers.overriding(one).length > 0)) {
       warn(`warning: the program gives ${listed(readers.overriding(key))} another ${key}, which takes precedence`);
     }
+    const backup = backUp(store.name, snapshot.live, session, invocation);
     if (rotates) {
       await awaitServer(session, store.name, secondsOf(options, 'timeout'));
     }
     if (apps.length > 0 && !await restart(apps, session, invocation)) {
+      await backup;
       print(this.waysBack(isUndo, named).join(' '));
       return ExitCode.FAILED;
     }
     if (apps.length > 0 || isUndo) {
       await store.forget();
     }
-    return ExitCode.OK;
+    return await backup ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private waysBack(isUndo: boolean, named: string[]): string[] {

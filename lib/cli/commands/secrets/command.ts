@@ -1,7 +1,7 @@
 import { isUtf8 } from 'buffer';
 import { declaredSecrets } from '../../../analysis/deploy';
 import { ObjectSet, inNamespace } from '../../../analysis/updates';
-import { NAMESPACE_OPTIONS, ensureNamespace, openSession } from '../../cluster';
+import { NAMESPACE_OPTIONS, SecretStore, ensureNamespace, openSession, secretCalled, valuesOf } from '../../cluster';
 import {
   Command, ExitCode, InputError, Invocation, allowOption, formatOption, secondsOf, textTable,
 } from '../../terminal';
@@ -9,24 +9,29 @@ import { SETTINGS, SecretChange, readNamespace, secretsCommand } from './change'
 import { dotenvLine } from './dotenv';
 import { SECRET_HARMS } from './guards';
 import { keyStates, rowsOf } from './listing';
-import { SecretStore, secretCalled, valuesOf } from './secret-store';
+import { restore } from './restore';
 import { checkKeys, valueSource } from './values';
 
 type Action = (keys: string[], invocation: Invocation) => Promise<ExitCode>;
 
-const ACTIONS = new Map<string, Action>(Object.entries({ set, unset, list, get, undo }));
+const ACTIONS = new Map<string, Action>(Object.entries({ set, unset, list, get, undo, restore }));
+/** The options that only some actions take. */
+const OWN_OPTIONS: Record<string, string[]> = {
+  'generate': ['set'], 'from-env-file': ['set'], 'replace': ['set', 'restore'], 'at': ['restore'],
+};
 
 /** `cdk8s-patterns secrets`. */
 export const command: Command = {
   usage: ['set KEY... [--generate]', 'set --from-env-file FILE', 'unset KEY...', 'list', 'get [KEY]',
-    'undo [KEY...]'],
+    'undo [KEY...]', 'restore [KEY...] [--at TIME]'],
   details: 'set reads a value from a hidden prompt or from standard input. set and unset restart the apps that\n'
     + 'read the key, and wait for them. If these fail, undo brings back the previous values.\n'
-    + 'get prints one value, or all as a dotenv file or as JSON.',
+    + 'get prints one value, or all as a dotenv file or as JSON. restore brings the Secrets back from their backup.',
   options: {
     'secret': { value: 'NAME', description: `The Secret, instead of ${SETTINGS}` },
     'generate': { description: 'Sets the keys that have no value to 64 random hexadecimal digits' },
-    'replace': { description: 'With --generate, also replaces existing values' },
+    'replace': { description: 'With --generate or restore, also replaces existing values' },
+    'at': { value: 'TIME', description: 'Restores the last backup before a time such as \'2d ago\'' },
     'from-env-file': { value: 'FILE', description: 'Sets the variables of a dotenv or JSON file, or of - for a pipe' },
     'no-restart': { description: 'Restarts no app, for a change that the next deploy brings into effect' },
     'timeout': { value: 'TIME', default: '15m', description: 'The longest wait for the apps' },
@@ -40,9 +45,9 @@ export const command: Command = {
     if (action === undefined) {
       throw new InputError(`secrets must be followed by one of ${[...ACTIONS.keys()].join(', ')}`);
     }
-    const foreign = ['generate', 'replace', 'from-env-file'].find((option) => options[option] && action !== set);
+    const foreign = Object.keys(OWN_OPTIONS).find((option) => options[option] && !OWN_OPTIONS[option].includes(name));
     if (foreign !== undefined) {
-      throw new InputError(`--${foreign} is an option of secrets set: leave it out`);
+      throw new InputError(`--${foreign} is an option of secrets ${OWN_OPTIONS[foreign].join(' and ')}: leave it out`);
     }
     if (keys.length > (action === get ? 1 : action === list ? 0 : Infinity)) {
       throw new InputError(`secrets ${name} takes ${action === get ? 'one' : 'no'} KEY: name a Secret with --secret`);

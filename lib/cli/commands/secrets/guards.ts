@@ -3,9 +3,9 @@ import { creatorOf } from '../../../analysis/deploy';
 import { KubeObject, displayName } from '../../../analysis/objects';
 import { OTHER_PASSPHRASE, Status } from '../../../analysis/status';
 import { ObjectSet, listed } from '../../../analysis/updates';
+import { Changes, valuesOf } from '../../cluster';
 import { Harm, InputError } from '../../terminal';
 import type { Readers } from './readers';
-import { Changes, valuesOf } from './secret-store';
 
 /** The labels and annotations of tools that overwrite what they have created. */
 const MARKS = new Map([

@@ -2,10 +2,9 @@ import { isUtf8 } from 'buffer';
 import { creatorOf } from '../../../analysis/deploy';
 import type { KubeObject } from '../../../analysis/objects';
 import { ObjectSet, hasController, isOfMembers } from '../../../analysis/updates';
-import type { Session } from '../../cluster';
+import { Changes, SecretStore, Session, valuesOf } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
-import { Changes, SecretStore, valuesOf } from './secret-store';
 
 /** The key of a client's Secret that the controller of its server follows. */
 const PASSWORD = 'password';

@@ -1,7 +1,7 @@
 import { allPods, declaredSecrets, secretUses, stalePods } from '../../../analysis/deploy';
 import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
 import { constructName } from '../../../analysis/status';
-import { ObjectSet, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
+import { ObjectSet, backedUpSecrets, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
 
 const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'];
 
@@ -77,7 +77,7 @@ export class Readers {
   }
 
   private targetsOf(workload: KubeObject): ReturnType<typeof targetsOfPod> {
-    return targetsOfPod(podTemplateOf(workload).spec).filter(({ type, name }) =>
-      type === 'Secret' && name === this.name);
+    return backedUpSecrets(workload).includes(this.name) ? []
+      : targetsOfPod(podTemplateOf(workload).spec).filter(({ type, name }) => type === 'Secret' && name === this.name);
   }
 }

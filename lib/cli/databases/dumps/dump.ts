@@ -1,7 +1,7 @@
 import type { Writable } from 'stream';
 import { Invocation, stopAt } from '../../terminal';
 import type { Server } from '../server';
-import { requireChoice, sqlOf } from '../transfer';
+import { placeOf, requireChoice, sqlOf } from '../transfer';
 import { mysqlDumper } from './mysql-dumper';
 import { stream } from './stream';
 
@@ -23,7 +23,7 @@ export const DUMP_HARMS = ['changed-values', 'sequences-set-back'];
 export async function dump(server: Server, args: string[], output: string | Writable, invocation: Call): Promise<void> {
   const [, dumper] = sqlOf(server, 'a dump', DUMPERS);
   requireChoice(server, 'a dump');
-  return stream(server, await dumper(server, args, invocation), output, invocation.warn);
+  return stream(server, placeOf(server), await dumper(server, args, invocation), output, invocation.warn);
 }
 
 /** Stops if these arguments make a dump of the past that would damage the present. */

@@ -2,8 +2,8 @@ import { randomBytes } from 'crypto';
 import type { Writable } from 'stream';
 import { pipeline } from 'stream/promises';
 import { InputError, Terminal } from '../../terminal';
-import type { Server } from '../server';
-import { execAfterLine, placeOf, relayed } from '../transfer';
+import type { Container } from '../server';
+import { execAfterLine, relayed } from '../transfer';
 import { writeWhole } from './output-file';
 
 /**
@@ -23,17 +23,17 @@ kill $watcher 2> /dev/null
  * arrived, and a file then has what it had before.
  */
 export async function stream(
-  server: Server, program: string[], output: string | Writable, warn: Terminal['warn'],
+  server: Container, place: string, program: string[], output: string | Writable, warn: Terminal['warn'],
   through = (chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> => chunks,
 ): Promise<void> {
   if (typeof output === 'string') {
-    await writeWhole(output, (file) => stream(server, program, file, warn, through));
+    await writeWhole(output, (file) => stream(server, place, program, file, warn, through));
     warn(`Wrote ${output}.`);
     return;
   }
   const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
   const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...program]);
-  warn(`dumping ${placeOf(server)}`);
+  warn(`dumping ${place}`);
   const child = server.session.kubectl.start(command, 'pipe');
   child.stdin!.on('error', () => {}).write('\n');
   const ended = relayed(child, warn);

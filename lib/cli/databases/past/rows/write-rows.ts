@@ -4,7 +4,7 @@ import { PassThrough, Writable } from 'stream';
 import { InputError, Invocation, Terminal, stopAt } from '../../../terminal';
 import { stream } from '../../dumps/stream';
 import { Server, execIn } from '../../server';
-import { relayed, sqlOf } from '../../transfer';
+import { placeOf, relayed, sqlOf } from '../../transfer';
 import type { Dialect, SqlClient } from './dialect';
 import { MYSQL } from './mysql';
 import { withNotes } from './notes';
@@ -38,14 +38,14 @@ export async function writeRows(
     : `${copy.name} has no primary, so the script gets all rows`);
   const file = await store(copy, statements, warn);
   const program = ['sh', '-c', RUN_ONCE, file, ...copy.client, ...sql.rawOutput];
-  await stream(copy, program, output, report, (script) =>
+  await stream(copy, placeOf(copy), program, output, report, (script) =>
     withNotes(script, warn, (harms) => stopAt(invocation, harms)));
 }
 
 function clientOf(server: Server, sql: Dialect, warn: Terminal['warn']): SqlClient {
   async function* batches(statements: string): AsyncIterable<string[]> {
     const output = new PassThrough({ encoding: 'utf8' });
-    stream(server, [...server.client, ...sql.rawOutput, sql.execute, statements], output, warn).then(
+    stream(server, placeOf(server), [...server.client, ...sql.rawOutput, sql.execute, statements], output, warn).then(
       () => output.end(),
       () => output.destroy(new InputError(`a query has failed in ${server.pod}, so there is no script`)));
     let rest = '';

@@ -19,12 +19,13 @@ def around(claims: Collection[str], hooks: Dict[str, List[str]]) -> Iterator[Non
 
 
 def containers_of(claims: Collection[str]) -> Dict[str, str]:
-    """Returns the main container of each running pod that mounts one of the claims, except for the pods of Jobs."""
+    """Returns the main container of each running pod that mounts one of the claims, except for those of Jobs and backups."""
     pods = kube_api.call('GET', '/api/v1/namespaces/%s/pods?fieldSelector=status.phase%%3DRunning' % kube_api.read('namespace'), timeout=30)
     found = {
         pod['metadata']['name']: main_container(pod) for pod in pods['items']
         if any(volume.get('persistentVolumeClaim', {}).get('claimName') in claims for volume in pod['spec'].get('volumes', []))
         and not any(owner['kind'] == 'Job' for owner in pod['metadata'].get('ownerReferences', []))
+        and pod['metadata'].get('labels', {}).get('app.kubernetes.io/component') != 'backup'
     }
     if not found:
         raise OSError('no running pod mounts %s, so the commands can\'t run' % ', '.join(claims))

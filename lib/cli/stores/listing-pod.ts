@@ -1,9 +1,22 @@
-import { KubeObject, podTemplateOf, selects } from '../../../analysis/objects';
-import type { Lister } from './lister';
-import { Location, STORE_VOLUME } from './location';
+import { INSTALL_RESTIC, KubeObject, podTemplateOf, selects } from '../../analysis/objects';
+import { Location, POLICIES, STORE_VOLUME } from './location';
 
-/** The objects of one listing. None has a namespace. */
-export interface ListingObjects {
+/** The program that lists a path, with what it needs to run. */
+export interface Lister {
+  /** The `spec` of a pod whose image can run it. */
+  readonly pod: any;
+  /** The container of that pod with the image and its user. */
+  readonly host: any;
+  readonly command: string[];
+  readonly resources: object;
+  readonly mounts: any[];
+  readonly volumes: any[];
+  /** The candidates for the ConfigMaps of the volumes. */
+  readonly objects: KubeObject[];
+}
+
+/** A temporary pod and its objects. None has a namespace. */
+export interface PodObjects {
   /** Has the name of the original, which a cloud identity trusts. It is needed only if that is missing. */
   readonly account?: KubeObject;
   readonly pod: KubeObject;
@@ -14,13 +27,6 @@ export interface ListingObjects {
 /** The label of all objects of a run. Its value is the name of the pod. */
 export const RUN = 'cdk8s-patterns/listing';
 export const CONTAINER = 'list';
-/** The kinds of policies, each with the field of its selector. */
-export const POLICIES: { [resource: string]: string } = {
-  'NetworkPolicy.networking.k8s.io': 'podSelector',
-  'CiliumNetworkPolicy.cilium.io': 'endpointSelector',
-  'ApplicationNetworkPolicy.networking.k8s.aws': 'podSelector',
-  'FQDNNetworkPolicy.networking.gke.io': 'podSelector',
-};
 const POD_FIELDS = [
   'dnsConfig', 'dnsPolicy', 'hostAliases', 'hostUsers', 'imagePullSecrets', 'nodeSelector', 'os', 'runtimeClassName',
   'securityContext', 'tolerations',
@@ -29,7 +35,9 @@ const POD_FIELDS = [
 const PASSWD = 'etc-passwd';
 
 /** Returns a pod that can read the store and nothing else: it has no password, no data and no token of the API server. */
-export function listingObjects(location: Location, lister: Lister, name: string, seconds: number): ListingObjects {
+export function listingObjects(
+  location: Location, lister: Lister, name: string, seconds: number, args = ['list', ...location.prop === 'backup' ? [] : [location.prop]],
+): PodObjects {
   const { metadata, spec: { serviceAccountName, volumes: own } } = podTemplateOf(location.user);
   const labels = { [RUN]: name };
   const named = (list: any[] | undefined, wanted: string) => (list ?? []).filter((item) => item.name === wanted);
@@ -39,7 +47,7 @@ export function listingObjects(location: Location, lister: Lister, name: string,
   const { resources } = lister;
   const container = {
     name: CONTAINER, image, imagePullPolicy, securityContext, resources,
-    command: [...lister.command, 'list', ...location.prop === 'backup' ? [] : [location.prop]],
+    command: [...lister.command, ...args],
     // such as a proxy
     env: env.filter(({ valueFrom }: any) => !valueFrom),
     volumeMounts: [...named(lister.mounts, STORE_VOLUME), ...named(volumeMounts, PASSWD), ...others(lister.mounts)],
@@ -49,13 +57,13 @@ export function listingObjects(location: Location, lister: Lister, name: string,
     apiVersion: 'v1',
     kind: 'Pod',
     // a store in the cluster admits the labels of backup Jobs, and no Service or StatefulSet selects them
-    metadata: { name, labels: { ...metadata.labels, 'app.kubernetes.io/component': 'backup', ...labels }, annotations: metadata.annotations },
+    metadata: { name, labels: { ...withoutFolders(metadata.labels), 'app.kubernetes.io/component': 'backup', ...labels }, annotations: metadata.annotations },
     spec: {
       ...Object.fromEntries(POD_FIELDS.map((field) => [field, lister.pod[field]])),
       affinity: lister.pod.affinity?.nodeAffinity && { nodeAffinity: lister.pod.affinity.nodeAffinity },
       serviceAccountName, automountServiceAccountToken: false, enableServiceLinks: false,
       restartPolicy: 'Never', activeDeadlineSeconds: seconds, terminationGracePeriodSeconds: 1,
-      initContainers: named(lister.pod.initContainers, PASSWD).map((init) => ({ ...init, resources })),
+      initContainers: [PASSWD, INSTALL_RESTIC].flatMap((one) => named(lister.pod.initContainers, one)).map((init) => ({ ...init, resources })),
       containers: [container],
       volumes,
     },
@@ -66,6 +74,11 @@ export function listingObjects(location: Location, lister: Lister, name: string,
     pod,
     parts: [...copyPolicies(location.neighbours, metadata.labels, name), ...configMaps],
   };
+}
+
+/** The pods of a folder would follow it to its node. */
+function withoutFolders(labels: object): object {
+  return Object.fromEntries(Object.entries(labels).filter(([key]) => !/^folder\.cdk8s-patterns\/|\/pod-index$/.test(key)));
 }
 
 /** Copies the ConfigMaps of volumes, and changes the volumes to the copies. One that isn't in `objects` has to exist. */

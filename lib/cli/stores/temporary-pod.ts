@@ -1,38 +1,46 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { STUCK, resourceOf } from '../../cluster';
-import { KubectlCall, Waiting } from '../../system';
-import { InputError } from '../../terminal';
-import { CONTAINER, ListingObjects, RUN } from './listing-pod';
+import { once } from 'events';
+import type { KubeObject } from '../../analysis/objects';
+import { STUCK, resourceOf } from '../cluster';
+import { KubectlCall, Waiting } from '../system';
+import { InputError } from '../terminal';
+import { CONTAINER, PodObjects, RUN } from './listing-pod';
 
-const POLL_MS = 1000;
+const POLL_MS = 300;
+/** Enough for a new node and its images. */
+const START_MS = 10 * 60_000;
 /** The listing is one line, and the lines before it explain a crash. */
 const LOG_LINES = 20;
 
-/** Creates the pod of a listing, reads its log, and deletes what it has created. */
-export class ListingRun {
+/** Creates a pod for one command, and deletes what it has created. */
+export class TemporaryPod {
   private readonly name: string;
 
-  public constructor(private readonly kubectl: KubectlCall, private readonly objects: ListingObjects) {
+  public constructor(private readonly kubectl: KubectlCall, private readonly objects: PodObjects) {
     this.name = objects.pod.metadata.name;
   }
 
-  /** Returns the end of the log. Requests aren't aborted, so that none creates an object after the clean-up. */
+  /** Runs the pod, and returns the end of its log. */
   public async log(signal: AbortSignal): Promise<string> {
-    const { account, pod, parts } = this.objects;
-    if (account && !await this.exists('serviceaccount', account.metadata.name)) {
-      await this.create([account]);
-    }
-    signal.throwIfAborted();
-    const uid = await this.create([pod], '--output=jsonpath={.metadata.uid}');
-    // if the command is killed, deleting the pod deletes its parts
-    const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: this.name, uid }];
-    await this.create(parts.map((part) => ({ ...part, metadata: { ...part.metadata, ownerReferences } })));
-    await this.awaitEnd(signal);
+    await this.start(signal, 'terminated');
     return this.kubectl(['logs', this.name, `--container=${CONTAINER}`, `--tail=${LOG_LINES}`]);
   }
 
+  /** Starts an idle pod, calls `use` with its name, and cleans up. */
+  public async whileRunning<T>(signal: AbortSignal, warn: (line: string) => void, use: (pod: string) => Promise<T>): Promise<T> {
+    try {
+      await this.start(AbortSignal.any([signal, AbortSignal.timeout(START_MS)]), 'running');
+      // the end of the pod then ends its programs
+      const aborted = once(signal, 'abort').then(() => Promise.reject(signal.reason));
+      return await Promise.race([use(this.name), aborted]);
+    } catch (error) {
+      throw error === signal.reason ? new InputError(signal.reason.message) : error;
+    } finally {
+      (await this.cleanUp('--wait=false')).forEach((error) => warn(`warning: ${error}`));
+    }
+  }
+
   /** Returns the errors. A ServiceAccount that an apply has taken over in the meantime has more labels, and remains. */
-  public async cleanUp(): Promise<string[]> {
+  public async cleanUp(wait = '--timeout=60s'): Promise<string[]> {
     const { account, parts } = this.objects;
     const steps = [
       [['Pod', ...new Set(parts.map(resourceOf))].join(','), `--selector=${RUN}=${this.name}`],
@@ -40,7 +48,7 @@ export class ListingRun {
     ];
     const errors: string[] = [];
     for (const step of steps) {
-      await this.kubectl(['delete', ...step, '--ignore-not-found', '--timeout=60s'])
+      await this.kubectl(['delete', ...step, '--ignore-not-found', wait])
         .catch((error) => errors.push(`${error.message}: run kubectl delete ${step[0]} '${step[1]}'`));
     }
     return errors;
@@ -55,6 +63,20 @@ export class ListingRun {
     }
   }
 
+  /** Requests aren't aborted, so that none creates an object after the clean-up. */
+  private async start(signal: AbortSignal, state: string): Promise<void> {
+    const { account, pod, parts } = this.objects;
+    if (account && !await this.exists('serviceaccount', account.metadata.name)) {
+      await this.create([account]);
+    }
+    signal.throwIfAborted();
+    const uid = await this.create([pod], '--output=jsonpath={.metadata.uid}');
+    // if the command is killed, deleting the pod deletes its parts
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: this.name, uid }];
+    await this.create(parts.map((part) => ({ ...part, metadata: { ...part.metadata, ownerReferences } })));
+    await this.awaitState(signal, state);
+  }
+
   private async exists(kind: string, name: string): Promise<boolean> {
     return await this.kubectl(['get', kind, name, '--ignore-not-found', '--output=name']) !== '';
   }
@@ -65,12 +87,12 @@ export class ListingRun {
   }
 
   /** Waits for the container, not for the pod: the proxy of a service mesh may keep that running. */
-  private async awaitEnd(signal: AbortSignal): Promise<void> {
+  private async awaitState(signal: AbortSignal, wanted: string): Promise<void> {
     const waiting = new Waiting(POLL_MS, signal);
     for (;;) {
       const { status = {} } = JSON.parse(await this.kubectl(['get', 'pod', this.name, '--output=json']));
       const containers: any[] = [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []];
-      if (containers.some(({ name, state }) => name === CONTAINER && state.terminated)) {
+      if (containers.some(({ name, state }) => name === CONTAINER && state[wanted])) {
         return;
       }
       const reasons = containers.flatMap(({ state }) => state.waiting ?? []);

@@ -1,20 +1,37 @@
 import { randomBytes } from 'crypto';
-import { hasStarted } from '../../../analysis/deploy';
-import type { KubeObject } from '../../../analysis/objects';
-import { constructName, isRunningJob } from '../../../analysis/status';
-import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../../analysis/updates';
-import { CHECK_PLACE, nameAndSources, oneCalled, openSession } from '../../cluster';
-import { POLL_MS, StatusReader, reportOf, waitForResult } from '../../progress';
-import { Waiting } from '../../system';
-import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../../terminal';
+import { hasStarted } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { constructName, isRunningJob } from '../../analysis/status';
+import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../analysis/updates';
+import { CHECK_PLACE, Session, nameAndSources, oneCalled, openSession } from '../cluster';
+import { POLL_MS, StatusReader, reportOf, waitForResult } from '../progress';
+import { Waiting } from '../system';
+import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../terminal';
 
-/** Starts the Job of a backup or a drill from its CronJob, and ends with its log and its result. */
+/** Starts the Jobs of a backup or a drill from their CronJobs, one after the other. */
 export async function runNow(task: 'backup' | 'drill', invocation: Invocation): Promise<ExitCode> {
-  const { options, print, warn } = invocation;
+  const { options } = invocation;
   const seconds = options.timeout ? secondsOf(options, 'timeout') : Infinity;
-  const { kubectl, cluster, namespace } = await openSession(invocation, { writes: !options['dry-run'] });
+  const session = await openSession(invocation, { writes: !options['dry-run'] });
+  const objects = await session.cluster.list(['CronJob.batch', 'StatefulSet.apps'], session.namespace);
+  const first = cronJobOf(task, objects, session.namespace, invocation);
+  // the members of a StatefulApp have one each
+  const others = objects.filter((one) => one.kind === 'CronJob' && componentOf(one) === task
+    && constructName(one) === constructName(first) && /^-\d+$/.test(one.metadata.name.slice(first.metadata.name.length)));
+  let worst = ExitCode.OK;
+  for (const cronJob of [first, ...others]) {
+    const subject = others.length === 0 ? constructName(first) : `${constructName(first)}-${cronJob.metadata.name.slice(first.metadata.name.length + 1) || 0}`;
+    worst = Math.max(worst, await runJobOf(cronJob, session, seconds, invocation, subject));
+  }
+  return worst;
+}
+
+/** Starts a Job from the CronJob of a backup or a drill, and ends with its log and its result. */
+export async function runJobOf(
+  cronJob: KubeObject, { kubectl, cluster, namespace }: Session, seconds: number, invocation: Invocation, subject = constructName(cronJob),
+): Promise<ExitCode> {
+  const [{ options, print, warn }, task] = [invocation, componentOf(cronJob)!];
   const call = async (...args: string[]): Promise<string> => (await kubectl.run([...args, `--namespace=${namespace}`])).trimEnd();
-  const cronJob = cronJobOf(task, await cluster.list(['CronJob.batch', 'StatefulSet.apps'], namespace), namespace, invocation);
   const name = `${cronJob.metadata.name}-${randomBytes(3).toString('hex')}`;
   const create = ['create', 'job', name, `--from=cronjob/${cronJob.metadata.name}`];
   if (options['dry-run']) {
@@ -43,7 +60,7 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
   if (status.state === 'done' || (status.state === 'failed' && job && !hasStarted(job, live))) {
     await call('delete', 'job', name, '--ignore-not-found');
   }
-  print(`The ${task} of ${constructName(cronJob)} ${{ done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state]}.`);
+  print(`The ${task} of ${subject} ${{ done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state]}.`);
   return status.state === 'done' ? ExitCode.OK : ExitCode.FAILED;
 }
 

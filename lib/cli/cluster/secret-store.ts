@@ -1,7 +1,7 @@
-import { KEY_CHANGES, SECRETS_MANAGER, keyChangesAfter } from '../../../analysis/deploy';
-import type { KubeObject } from '../../../analysis/objects';
-import type { Session } from '../../cluster';
-import { InputError } from '../../terminal';
+import { KEY_CHANGES, SECRETS_MANAGER, keyChangesAfter } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { InputError } from '../terminal';
+import type { Session } from './session';
 
 const PREVIOUS = '-previous-values';
 /** The annotation of the previous values with the keys that didn't exist, as JSON. */

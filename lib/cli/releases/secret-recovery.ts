@@ -1,0 +1,58 @@
+import { declaredSecrets } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { constructName } from '../../analysis/status';
+import { ObjectSet, idOf, namespaceOf } from '../../analysis/updates';
+import { commandFor, secretCalled, sessionIn } from '../cluster';
+import { differenceIn, findLocation, readSecretBackup, secretBackupsIn, storeSecrets } from '../stores';
+import { Invocation, stopAt } from '../terminal';
+import type { Site } from './site';
+
+/**
+ * Restores the declared Secrets of each namespace that has no workloads yet, as after a disaster, if their backup has
+ * `autoRecover`. It only adds keys. Returns whether it has changed a Secret.
+ */
+export async function recoverSecrets(
+  site: Site, live: ObjectSet, invocation: Invocation, signal: AbortSignal,
+): Promise<boolean> {
+  const { manifests } = site;
+  let hasChanged = false;
+  for (const cronJob of secretBackupsIn(manifests).filter((one) => isNew(namespaceOf(one), manifests, live))) {
+    const session = sessionIn(site.session, namespaceOf(cronJob));
+    if (!await mayRecover(site, cronJob)) {
+      continue;
+    }
+    if (invocation.options['dry-run']) {
+      invocation.warn(`a deploy restores missing Secrets from the backups of ${constructName(cronJob)}, if there are any`);
+      continue;
+    }
+    invocation.warn(`looking for backups of the Secrets of ${session.namespace}`);
+    const secrets = await readSecretBackup(cronJob, manifests, session, signal, invocation);
+    const difference = differenceIn(secrets);
+    const restore = commandFor(session, 'secrets', 'restore', '--replace');
+    stopAt(invocation, difference === undefined ? [] : [{
+      id: 'other-secret-values', message: `${difference}, which the restored data may need: get them with ${restore}`,
+    }]);
+    for (const { store, at, missing } of secrets.filter((one) => one.missing.size > 0)) {
+      await store.write(missing);
+      invocation.print(`Restored ${[...missing.keys()].join(', ')} in the Secret ${store.name}, as of ${at}.`);
+      hasChanged = true;
+    }
+  }
+  return hasChanged;
+}
+
+function isNew(namespace: string, manifests: KubeObject[], live: ObjectSet): boolean {
+  return !manifests.some((object) => namespaceOf(object) === namespace
+    && ['Deployment', 'StatefulSet', 'CronJob'].includes(object.kind) && live.get(idOf(object)) !== undefined);
+}
+
+/** The plan reports missing Secrets of the store. A user without access to Secrets restores none. */
+async function mayRecover({ manifests, writer }: Site, cronJob: KubeObject): Promise<boolean> {
+  const namespace = namespaceOf(cronJob);
+  const location = findLocation(manifests, 'the manifests', `${namespace}/${constructName(cronJob)}`);
+  if (!location.config.backup.autoRecover || declaredSecrets(manifests).length === 0) {
+    return false;
+  }
+  const needed = storeSecrets(location).map((name) => secretCalled(name, namespace));
+  return (await writer.send(['get', '--ignore-not-found'], needed).catch(() => [])).length === needed.length;
+}

@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
+  DatabaseEngine, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
   PersistentFolder, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
@@ -10,7 +10,7 @@ export function ghost(chart: Chart): void {
     storage: { size: Size.gibibytes(10) },
   });
   const folder = new PersistentFolder(chart, 'content', { size: Size.gibibytes(20) });
-  new FolderBackup(chart, 'content-backup', { folder, backup: { store: BackupStore.snapshots() } });
+  new FolderBackup(chart, 'content-backup', { folder });
   const web = new StatelessWebApp(chart, 'ghost', {
     image: 'docker.io/library/ghost:6.65.0', port: 2368,
     security: { asBuilt: 'the image starts as root' },

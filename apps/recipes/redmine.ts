@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Expose, FolderBackup, Health, IngressController, PatternDefaults,
+  DatabaseEngine, Expose, FolderBackup, Health, IngressController, PatternDefaults,
   PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Variable, Volume,
 } from '../../lib';
 
@@ -11,7 +11,7 @@ export function redmine(chart: Chart): void {
   });
   const keys = new RandomSecret(chart, 'keys', { keys: ['session'], length: 64 });
   const folder = new PersistentFolder(chart, 'files', { size: Size.gibibytes(20) });
-  new FolderBackup(chart, 'files-backup', { folder, backup: { store: BackupStore.snapshots() } });
+  new FolderBackup(chart, 'files-backup', { folder });
   const web = new StatelessWebApp(chart, 'redmine', {
     image: 'docker.io/library/redmine:6.0.5', port: 3000,
     security: { asBuilt: 'it writes to its own files' },

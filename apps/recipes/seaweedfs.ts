@@ -1,5 +1,5 @@
 import { Chart, Size } from 'cdk8s';
-import { BackupStore, Connection, Health, Port, RandomSecret, StatefulApp, Variable, Volume } from '../../lib';
+import { Connection, Health, Port, RandomSecret, StatefulApp, Variable, Volume } from '../../lib';
 
 export function seaweedfs(chart: Chart): Connection {
   const keys = new RandomSecret(chart, 'seaweedfs-keys', { keys: ['access-key-id', 'secret-access-key'] });
@@ -13,7 +13,6 @@ export function seaweedfs(chart: Chart): Connection {
       AWS_SECRET_ACCESS_KEY: Variable.secret(keys.secret, 'secret-access-key'),
     },
     volumes: { '/data': Volume.perPod(Size.gibibytes(50)) },
-    backup: { store: BackupStore.snapshots() },
     health: Health.single('/healthz'),
   });
   return store.endpoint.withSecret(keys.secret);

@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Expose, FileSource, FolderBackup, Health, IngressController, PatternDefaults,
+  DatabaseEngine, Expose, FileSource, FolderBackup, Health, IngressController, PatternDefaults,
   PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
@@ -18,7 +18,7 @@ export function synapse(chart: Chart): void {
     registration_shared_secret_path: '/keys/registration', macaroon_secret_key_path: '/keys/macaroon',
   };
   const folder = new PersistentFolder(chart, 'data', { size: Size.gibibytes(20) });
-  new FolderBackup(chart, 'data-backup', { folder, backup: { store: BackupStore.snapshots() } });
+  new FolderBackup(chart, 'data-backup', { folder });
   const web = new StatelessWebApp(chart, 'synapse', {
     image: 'docker.io/matrixdotorg/synapse:v1.163.2', port: 8008,
     env: { SYNAPSE_CONFIG_PATH: '/config/homeserver.yaml' },

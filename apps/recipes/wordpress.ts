@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  BackupStore, DatabaseEngine, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
+  DatabaseEngine, Expose, FolderBackup, Health, IngressController, MysqlVersion, PatternDefaults,
   PersistentFolder, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Variable, Volume,
 } from '../../lib';
 
@@ -12,7 +12,7 @@ export function wordpress(chart: Chart): void {
   const names = ['AUTH', 'SECURE_AUTH', 'LOGGED_IN', 'NONCE'].flatMap((name) => [`${name}_KEY`, `${name}_SALT`]);
   const keys = new RandomSecret(chart, 'keys', { keys: names, length: 64 });
   const folder = new PersistentFolder(chart, 'content', { size: Size.gibibytes(20) });
-  new FolderBackup(chart, 'content-backup', { folder, backup: { store: BackupStore.snapshots() } });
+  new FolderBackup(chart, 'content-backup', { folder });
   const web = new StatelessWebApp(chart, 'wordpress', {
     image: 'docker.io/library/wordpress:6.8-apache', port: 80,
     security: { user: 33, group: 33 },

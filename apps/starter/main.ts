@@ -7,6 +7,12 @@ import { StageValues, synthesize } from './stages';
 
 // Declares the app for one stage. stages.ts has the values of each stage, and the facts of your cluster.
 function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
+  // For uploads, add these lines with their imports, and `volumes` to `program`. Its pods then run on one node.
+  // const { size, storageClass } = data.storage;
+  // const uploads = new PersistentFolder(chart, 'uploads', { size, storageClass });
+  // const volumes = { '/app/uploads': Volume.claim(uploads) };
+  // new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: data.backup });
+
   // The settings that all your programs share.
   const program: ProgramProps = {
     // A pipeline passes the image of a release in the variable IMAGE.

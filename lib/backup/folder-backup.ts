@@ -5,7 +5,7 @@ import { PlainText } from '../pod/config';
 import { Check, checkScope, quote } from '../core';
 import { MOUNTING_OBJECT, PersistentFolder } from '../pod/storage';
 import { dataMetrics, warnOfMissingMetrics } from '../workload';
-import { BACKUP_EXAMPLE, withBackupDefaults } from './backup-defaults';
+import { withBackupDefaults } from './backup-defaults';
 import { ResticVolumes } from './restic/restic-volumes';
 import { RESERVED_FOR_SNAPSHOT_JOBS, SnapshotBackup } from './snapshot-backup';
 import { SnapshotJob } from './snapshot-job';
@@ -20,7 +20,7 @@ export interface FolderBackupProps {
    * The store, the schedule, the retention and the hooks. Hooks run in each pod that mounts the folder, except for the pods of Jobs. The names of
    * these pods aren't known in advance, so with a hook the backup Job gets the permission `pods/exec` for the whole namespace.
    *
-   * @default - `backup` of `PatternDefaults`
+   * @default - `backup` of `PatternDefaults`. Without that, as in development, the folder has no backup
    */
   readonly backup?: SnapshotBackup;
 }
@@ -34,31 +34,42 @@ const SECRET_IN_HOOK = 'would be visible in the YAML: read it from a variable or
  *     new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: { store, passphrase, autoRecover: true } });
  */
 export class FolderBackup extends Construct {
-  /** The CronJob. It is the default child, which `ApiObject.of(backup)` returns. */
-  public readonly cronJob: ApiObject;
+  private readonly job?: ApiObject;
 
   public constructor(scope: Construct, id: string, given: FolderBackupProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
     const { folder, backup: own } = check.constructProps(given, 'FolderBackupProps', new.target !== FolderBackup);
-    const [name, { snapshots, bucket, metrics: ofBackup }] = check.all(
+    const backup = withBackupDefaults(this, own);
+    const volumes = () => ({ name: this.claimName(check, folder), size: folder._size, allowSecondPod: folder._allowsSecondWriter });
+    const [name, resolved] = check.all(
       () => this.claimName(check, folder),
-      () => {
-        const backup = withBackupDefaults(this, own);
-        check.given('backup', backup, `add ${BACKUP_EXAMPLE} here or in PatternDefaults`);
-        return resolveVolumeBackup(this, backup!, new PlainText(check, {}, SECRET_IN_HOOK),
-          () => ({ name: this.claimName(check, folder), size: folder._size, allowSecondPod: folder._allowsSecondWriter }));
-      },
+      () => backup === undefined ? undefined : resolveVolumeBackup(this, backup, new PlainText(check, {}, SECRET_IN_HOOK), volumes),
     );
+    if (resolved === undefined) {
+      // the folder reports that, in the stages that need a backup
+      return;
+    }
+    const { snapshots, bucket, metrics: ofBackup } = resolved;
     check.that(snapshots?.drill === undefined || snapshots.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
     const metrics = dataMetrics(this, ofBackup);
     warnOfMissingMetrics(this, metrics, 'in backup');
     const users = (): ApiObject[] => folder._users.flatMap((user) => MOUNTING_OBJECT.get(user) ?? []);
-    this.cronJob = bucket
+    this.job = bucket
       ? new ResticVolumes(this, 'Backup', { name, backup: bucket, metrics, users, groups: [[name]], selector: folder._label, isShared: folder.shared }).cronJob
       : new SnapshotJob(this, 'Backup', { name, backup: snapshots!, app: { metrics }, groups: [{ [name]: '' }] }).cronJob;
-    this.node.defaultChild = this.cronJob;
+    this.node.defaultChild = this.job;
     folder._backup = { scope: this, restores: bucket !== undefined };
+  }
+
+  /**
+   * The CronJob. It is the default child, which `ApiObject.of(backup)` returns.
+   *
+   * @throws when neither the props nor `PatternDefaults` have a `backup`
+   */
+  public get cronJob(): ApiObject {
+    new Check(this).that(this.job !== undefined, 'it has no CronJob, because backup is missing: set it here or in PatternDefaults');
+    return this.job!;
   }
 
   private claimName(check: Check, folder: PersistentFolder): string {

@@ -7,6 +7,7 @@ import { MIN_TOOL_MEMORY, Metrics, checkAppMetrics, pythonOf } from '../workload
 import { BACKUP_METRICS } from './alerts';
 import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-schedule';
 import { BackupStore } from './backup-store';
+import type { ScratchStorage } from './cluster-backup';
 import { ResolvedSnapshotDrill, SnapshotDrill, resolveSnapshotDrill } from './snapshot-drill';
 
 /** Scheduled backups of volumes: snapshots of restic in an object store, or CSI VolumeSnapshots. */
@@ -56,6 +57,13 @@ export interface SnapshotBackup extends BackupSchedule {
    * @default - weekly for an object store, and none for VolumeSnapshots
    */
   readonly drill?: SnapshotDrill;
+
+  /**
+   * The temporary volume of the drill of an object store.
+   *
+   * @default - as large as the volumes of one pod, from the cluster's default StorageClass
+   */
+  readonly scratchStorage?: ScratchStorage;
 
   /**
    * Prometheus metrics and alerts on the age and the result of backups and drills.

@@ -3,7 +3,6 @@ import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
 import { ResolvedResources } from '../pod';
 import type { PlainText } from '../pod/config';
-import { StorageClass } from '../pod/storage';
 import { Metrics, checkAppMetrics, pythonOf } from '../workload';
 import { BACKUP_METRICS } from './alerts';
 import { withDeadlineFor } from './backup-deadline';
@@ -50,10 +49,11 @@ export function resolveVolumeBackup(
   if (props.store.type !== BackupStoreType.SNAPSHOTS) {
     return { bucket: resolveBucket(scope, props, plain, volumes()), metrics: props.metrics };
   }
-  const { path, passphrase, autoRecover } = props;
+  const { path, passphrase, autoRecover, scratchStorage } = props;
+  const ofBuckets = { path, passphrase, autoRecover, scratchStorage };
   const [snapshots] = check.all(
     () => resolveSnapshotBackup(scope, props, plain),
-    () => rejectFields(check, 'backup', { path, passphrase, autoRecover }, 'volume snapshots', 'an object store'),
+    () => rejectFields(check, 'backup', ofBuckets, 'volume snapshots', 'an object store'),
   );
   return { snapshots, metrics: props.metrics };
 }
@@ -63,25 +63,22 @@ function resolveBucket(scope: Construct, props: SnapshotBackup, plain: PlainText
   const { before: _, after: __, metrics, toolsImage: image = pythonOf(scope).image, drill: given, ...others } = props;
   const { command, image: drillImage, security, storageClass, ...drill } = check.optionalProps('backup.drill', given);
   const [backup, hooks, resources, drillResources] = check.all(
-    () => {
-      StorageClass._check(check, 'backup.drill.storageClass', storageClass ?? StorageClass.clusterDefault());
-      return resolveBackup(scope, volumes.name, { ...others, drill, scratchStorage: { storageClass } });
-    },
+    () => resolveBackup(scope, volumes.name, { ...others, drill }),
     () => resolveHooks(check, props, plain),
     () => resticResources(scope, 'backup.resources', props.resources),
     () => resticResources(scope, 'backup.drill.resources', drill.resources ?? props.resources),
     () => checkAppMetrics(check, metrics, () => [BACKUP_METRICS]),
     () => check.image('backup.toolsImage', image),
-    () => rejectFields(check, 'backup.drill', { command, image: drillImage, security },
-      'an object store, whose drill compares checksums', 'BackupStore.snapshots()'),
+    () => rejectFields(check, 'backup.drill', { command, image: drillImage, security, storageClass },
+      'an object store, whose drill compares checksums on a volume of backup.scratchStorage', 'BackupStore.snapshots()'),
     () => check.that(volumes.allowSecondPod, 'backup.store is an object store, whose backups need a second pod that '
       + 'writes to the volume, which its access mode forbids: use backup: { store: BackupStore.snapshots() }'),
   );
   const problem = endpointProblem(backup.access.location);
   check.that(problem === undefined, `${problem}: use BackupStore.s3(), or BackupStore.snapshots()`);
   warnOfUnencryptedBackup(scope, backup);
-  const { size } = volumes;
-  return { ...withDeadlineFor(size, backup), hooks, image, resources, drillResources, scratchSize: size };
+  const scratchSize = props.scratchStorage?.size ?? volumes.size;
+  return { ...withDeadlineFor(volumes.size, backup), hooks, image, resources, drillResources, scratchSize };
 }
 
 function rejectFields(check: Check, prop: string, fields: object, store: string, other: string): void {

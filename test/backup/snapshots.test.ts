@@ -183,7 +183,7 @@ describe('a database with a snapshot store', () => {
 
 describe('invalid snapshot props', () => {
   test.each<[string, () => unknown]>([
-    ['[shop/queue] backup.store must be a store for volumes', () => anApp({ backup: { store: BackupStore.s3({ bucket: 'b', region: 'r' }) } })],
+    ['[shop/queue] backup.path doesn\'t apply to volume snapshots', () => anApp({ backup: { store: BackupStore.snapshots(), path: 'a' } })],
     ['[shop/queue] backup.before is empty: name a program, or leave it out', () => anApp({ backup: { store, before: [] } })],
     ['[shop/queue] backup applies to volumes of Volume.perPod(), and the app has none', () => anApp({ volumes: {}, backup: { store } })],
     ['[shop/queue] restoreFrom applies to volumes of Volume.perPod(), and the app has none', () => anApp({ volumes: {}, restoreFrom })],

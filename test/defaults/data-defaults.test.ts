@@ -79,7 +79,7 @@ describe('backup and metrics of PatternDefaults', () => {
   });
 
   test.each<[string, Build]>([
-    ['a custom engine', aBroker], ['a StatefulApp', aStatefulApp], ['a folder', aFolder],
+    ['a custom engine', aBroker], ['a folder', aFolder],
   ])('report %s that they can\'t back up, also without a stage', (_, build) => {
     expect(idsOf({ ...PROTECTED, stage: undefined }, build)).toEqual(['missing-backup']);
   });

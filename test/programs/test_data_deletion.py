@@ -15,7 +15,7 @@ CLEAN_UPS = os.path.join(os.path.dirname(__file__), 'clean-ups.md')
 ENGINES = (mysql.Engine, postgresql.Engine, rabbitmq.Engine)
 # Functions that delete their arguments, and requests, statements and commands that delete.
 CALLS = {'remove', 'unlink', 'rmtree', 'rmdir', 'rename', 'truncate', 'delete'}
-STATEMENTS = re.compile(r'^DELETE$|^/reinitialize|^(rm|expire|stanza-delete|--delta)$|pg_drop_replication_slot|'
+STATEMENTS = re.compile(r'^DELETE$|^/reinitialize|^(rm|expire|stanza-delete|--delta|--prune)$|pg_drop_replication_slot|'
                         r'(?i:\b(clone instance|delete from|truncate table|(purge|reset) binary logs|'
                         r'reset replica|'
                         r'drop (database|table|schema|role|user|owned|extension|publication|subscription))\b)|^\s*truncate\b')

@@ -85,5 +85,6 @@ class Layers(unittest.TestCase):
             return isinstance(node, ast.Call) and getattr(node.func, 'id', '') == 'print' and all(one.arg != 'file' for one in node.keywords)
 
         # listings as JSON, and the log of a server
-        results = ['backup.store.backup_listing', 'postgresql.backup.job.listing', 'postgresql.backup.recovery']
+        results = ['backup.store.backup_listing', 'postgresql.backup.job.listing', 'postgresql.backup.recovery',
+                   'backup.restic.listing', 'backup.restic.secret_job']
         self.assertCountEqual(['common.logger', *results], [module for module, tree in TREES.items() if any(map(prints, ast.walk(tree)))])

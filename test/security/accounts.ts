@@ -49,6 +49,9 @@ export function render(chart = aChart()): any[] {
   });
   const folder = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
   new FolderBackup(chart, 'uploads-backup', { folder, backup: snapshots });
+  const files = new PersistentFolder(chart, 'files', { size: Size.gibibytes(10) });
+  aWebApp(chart, { volumes: { '/files': Volume.claim(files) } }, 'files-web');
+  new FolderBackup(chart, 'files-backup', { folder: files, backup: { store: aStore(), before: ['flush'] } });
   const [before, after] = [[aWebApp(chart, {}, 'new')], [aWebApp(chart, {}, 'old')]];
   aMigration(chart, { before, after }).connectTo(database);
   const client = aWebApp(chart, {}, 'client');

@@ -18,6 +18,8 @@ const ROWS: { [title: string]: string[] } = {
   'controllers': ofEngines('controller'),
   'credentials Jobs': [...ofEngines('credentials'), 'cnpg-credentials'],
   'backup and drill Jobs': ofEngines('backup', 'drill'),
+  'Jobs that back up volumes and Secrets to a bucket': ['files-backup', 'files-drill'],
+  'their controllers': ['files-backups'],
   'snapshot Jobs': ['queue-backup', 'uploads-backup'],
   'snapshot drills': ['queue-drill'],
   'snapshot metrics': ['queue-backup-metrics'],

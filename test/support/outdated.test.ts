@@ -13,8 +13,8 @@ describe('support policy', () => {
     expect(readFileSync(join(__dirname, '../..', page), 'utf8')).toContain(`${minors[0]} to ${minors[4]}`);
   });
 
-  test('Kubernetes, the four engines, Python, PgBouncer and HAProxy have a date', () => {
-    expect(reviews().map(({ date }) => date)).toEqual(Array(8).fill(expect.stringMatching(/^\d{4}-\d\d-\d\d$/)));
+  test('Kubernetes, the four engines, Python, restic, PgBouncer and HAProxy have a date', () => {
+    expect(reviews().map(({ date }) => date)).toEqual(Array(9).fill(expect.stringMatching(/^\d{4}-\d\d-\d\d$/)));
   });
 
   test.each([['2029-11-15', false], ['2029-11-14', true], ['2029-99', true], [undefined, true]])('on 2030-03-15, a review of %s is outdated: %s', (date, isOutdated) => {

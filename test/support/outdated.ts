@@ -19,6 +19,7 @@ const ENGINES = {
 const IMAGES = {
   'docker.io/library/haproxy:3.2.26-alpine': '2026-12-31',
   'docker.io/library/python:3.13.18-alpine3.24': '2026-12-28',
+  'docker.io/restic/restic:0.20.0': '2027-01-09',
   'ghcr.io/cloudnative-pg/pgbouncer:1.26.2': '2027-01-02',
 };
 /** Part of the pod template of each `Migration`, which would run again with another tag. */

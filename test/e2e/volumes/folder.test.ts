@@ -57,12 +57,12 @@ test('a deleted file returns from the backup, and a changed one only with --repl
 
   expect(restore('[a]*')).toEqual({ status: 0, output: expect.stringContaining('Loaded 1 files') });
   expect(restore('-rf')).toEqual({ status: 2, output: expect.stringContaining('add --replace') });
-  expect(restore('', '--replace')).toEqual({ status: 0, output: expect.stringContaining('1 have replaced') });
+  expect(restore('.', '--replace')).toEqual({ status: 0, output: expect.stringContaining('1 have replaced') });
   expect(await files()).toEqual(original);
 });
 
 test('a backup that is killed needs no person', async () => {
-  await project.python(WEB, `import os; open('${FOLDER}/more.bin', 'wb').write(os.urandom(300 << 20))`);
+  await project.kubectl('exec', WEB, '--', 'sh', '-c', `head -c 500000000 /dev/urandom > ${FOLDER}/more.bin`);
   await project.kubectl('create', 'job', 'killed', '--from=cronjob/uploads-backup');
   const locks = () => listObjects(`${PREFIX}/${project.namespace}/uploads/uploads/locks/`);
   await waitFor('a lock', 60, async () => (await locks()).length > 0);
@@ -82,7 +82,7 @@ test('a copy of the stage waits, says why, and writes nothing', async () => {
   await copy.run(['secrets', 'set', 'SECRET_KEY'], 'Set SECRET_KEY', 0, 'other-key');
 
   copy.synth(release({ path: `${project.namespace}/uploads` }));
-  await copy.fails(/Still waiting/, '--timeout=20s');
+  await copy.expect(['deploy', '--timeout=20s'], 1, /Still waiting/);
   await waitFor('the end of the observation', 150, async () =>
     /is in use by another cluster/.test((await copy.results('uploads'))['volumes.wait']?.message));
 
@@ -96,7 +96,7 @@ test('one deploy brings back the files and the last Secrets after the loss of th
   await project.createNamespace();
   const began = Date.now();
 
-  expect(await project.succeeds('--timeout=10m')).toContain('Restored SECRET_KEY in the Secret settings');
+  expect(await project.succeeds()).toContain('Restored SECRET_KEY in the Secret settings');
 
   print(`the deploy after the loss of the namespace took ${((Date.now() - began) / 1000).toFixed(0)} s`);
   expect([await files(), await secretKey()]).toEqual([original, 'last-key']);

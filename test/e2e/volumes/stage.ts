@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { NAMESPACE, apply, kubectl, waitFor } from '../helpers/cluster';
 import { NEW_DEFAULTS } from '../helpers/new-app';
 import { STORE_SECRET, backupStore, installStoreSecret, newPrefix } from '../helpers/object-store';
-import { Project } from '../deploy/project';
+import { Project, print } from '../deploy/project';
 
 /** Writes files with odd names, modes and links into the folder of its argument. */
 export const ODD_FILES = `
@@ -56,6 +56,7 @@ export class BackedUpProject extends Project {
     const cli = `cli() { node "${process.env.E2E_CLI}" "$@" -n ${this.namespace}; }`;
     const { status, stdout, stderr } =
       spawnSync('bash', ['-o', 'pipefail', '-c', `${cli}\n${line}`], { cwd: this.folder, encoding: 'utf8' });
+    if (process.env.E2E_VERBOSE) print(`${line}\n${stdout}${stderr}`);
     return { status, output: stdout + stderr };
   }
 
@@ -67,6 +68,12 @@ export class BackedUpProject extends Project {
     return Object.fromEntries(Object.entries<string>(data).map(([key, value]) => [key, JSON.parse(value)]));
   }
 
-  public firstBackup = (name: string): Promise<unknown> =>
-    waitFor(`the first backup of ${name}`, 180, async () => (await this.results(name))['backup.success']);
+  /** Also fails if it has needed a second attempt. */
+  public async firstBackup(name: string): Promise<void> {
+    const results = await waitFor(`the first backup of ${name}`, 180, async () => {
+      const found = await this.results(name);
+      return Object.keys(found).some((key) => key === 'backup.success' || key.endsWith('.failure')) && found;
+    });
+    expect(Object.entries(results).filter(([key]) => key.endsWith('.failure'))).toEqual([]);
+  }
 }

@@ -4,7 +4,7 @@ import type { Variant, Variants } from './variant';
 const KEEP_A_COPY = '// An existing bucket. Keep a copy of the Secret outside of the cluster: '
   + 'no backup can be restored without it.';
 const IDENTITY = 'for the ServiceAccounts `database`, `database-backup` and `database-drill`, '
-  + 'and the same three of `valkey` if it is a queue';
+  + 'the same three of `valkey` if it is a queue, and `starter-secrets-backup` and `starter-secrets-backups`';
 /** The command of the README that gives the Secret the keys of the bucket. */
 const WITHOUT_KEYS: [RegExp, string] = [/.* access-key-id .*\n/, ''];
 const IN_ZONES: [string, string] = ['three nodes', 'nodes in three zones'];

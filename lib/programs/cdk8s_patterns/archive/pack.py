@@ -49,7 +49,7 @@ def add(folder: str, name: str, links: Dict[int, str], output: BinaryIO) -> None
             entry.size = os.fstat(file.fileno()).st_size
             if found.st_nlink > 1:
                 links[found.st_ino] = name
-        output.write(entry.tobuf())
+        output.write(entry.tobuf(tarfile.GNU_FORMAT))
         if entry.size:
             copy(file, entry, output)
         for child in sorted(os.listdir(path)) if entry.isdir() else ():

@@ -15,9 +15,10 @@ ID_LENGTH = 8
 
 
 def back_up(repository: Repository, name: str, folder: str, *options: str) -> Snapshot:
+    started = time.time()
     output = repository.write('backup', '.', '--quiet', '--host', name, '--group-by=host', *options, cwd=folder)
     summary = json.loads(output.splitlines()[-1])
-    return Snapshot(summary['snapshot_id'], name, time.time(), {},
+    return Snapshot(summary['snapshot_id'], name, started, {},
                     summary['total_files_processed'], summary['total_bytes_processed'])
 
 

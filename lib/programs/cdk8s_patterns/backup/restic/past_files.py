@@ -26,7 +26,7 @@ def dump(config: dict, claim: str, at: str, path: str) -> None:
         entry.size, entry.mode = node.get('size', 0), node['mode'] & 0o777
         entry.uid, entry.gid = node['uid'], node['gid']
         entry.mtime = int(datetime.datetime.fromisoformat(node['mtime'][:19] + '+00:00').timestamp())
-        with tarfile.open(fileobj=sys.stdout.buffer, mode='w|', bufsize=BUFFER_BYTES) as archive:
+        with tarfile.open(fileobj=sys.stdout.buffer, mode='w|', format=tarfile.GNU_FORMAT) as archive:
             archive.addfile(entry, content)
 
 

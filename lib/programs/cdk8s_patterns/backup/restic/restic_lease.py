@@ -3,6 +3,7 @@
 restic stores no single objects, so each file of the lease is a tag of an empty snapshot, in a repository of its own.
 """
 import json
+import tempfile
 from typing import Any, List, Optional
 
 from ..path_lease import FILE
@@ -28,9 +29,10 @@ class ResticLease:
     def write(self, content: dict, name: str = FILE) -> None:
         """Of two writers the later one wins, so a lock protects nothing here."""
         value = tag(content=json.dumps(content))
-        args = ['backup', '--stdin', '--tag', value] if self.read(name) is None else ['tag', '--set', value]
-        self.repository.run('unlock', '--remove-all', seconds=SHORT_SECONDS)
-        self.repository.run(*args, '--host', name, '--no-cache', seconds=SHORT_SECONDS)
+        with tempfile.NamedTemporaryFile() as empty:
+            args = ['backup', empty.name, '--tag', value] if self.read(name) is None else ['tag', '--set', value]
+            self.repository.run('unlock', '--remove-all', seconds=SHORT_SECONDS)
+            self.repository.run(*args, '--host', name, '--no-cache', seconds=SHORT_SECONDS)
         self.listed = None
 
     def has_backup(self) -> bool:

@@ -56,6 +56,13 @@ def bare(*args: str) -> Result:
     return timed(['/restic/restic', '--quiet', *args], bare_environment())
 
 
+def first_backups(count: int, size: int, compares: bool) -> Tuple[Result, Optional[Result]]:
+    """All files are new, so nothing of an earlier backup is used."""
+    shutil.rmtree(VOLUME / 'files', ignore_errors=True)
+    create_files(count, size)
+    return timed(JOB), bare('backup', 'files') if compares else None
+
+
 def restore(is_ours: bool) -> Result:
     shutil.rmtree(VOLUME / 'files')
     if not is_ours:
@@ -72,11 +79,10 @@ def report(task: str, pairs: List[Tuple[Result, Optional[Result]]]) -> None:
 
 
 def main(count: int, size: int, compares: bool) -> None:
-    create_files(count, size)
     if compares:
         bare('init')
     repeats = range(REPEATS if compares else 1)
-    report('first backup', [(timed(JOB), bare('backup', 'files') if compares else None)])
+    report('first backup', [first_backups(count, size, compares) for _ in repeats])
     report('unchanged backup', [(timed(JOB), bare('backup', 'files') if compares else None) for _ in repeats])
     report('restore', [(restore(True), restore(False) if compares else None) for _ in repeats])
     assert sum(len(files) for _, _, files in os.walk(VOLUME / 'files')) == count

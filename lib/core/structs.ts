@@ -824,10 +824,10 @@ export const STRUCTS = {
   SnapshotBackup: {
     props: [
       'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'passphrase', 'autoRecover', 'before', 'after', 'drill',
-      'metrics', 'resources', 'toolsImage',
+      'scratchStorage', 'metrics', 'resources', 'toolsImage',
     ],
     required: ['store'],
-    struct: { retention: 'BackupRetention', drill: 'SnapshotDrill', resources: 'Resources' },
+    struct: { retention: 'BackupRetention', drill: 'SnapshotDrill', scratchStorage: 'ScratchStorage', resources: 'Resources' },
   },
   SnapshotDrill: {
     props: ['enabled', 'command', 'image', 'schedule', 'resources', 'security', 'storageClass'],

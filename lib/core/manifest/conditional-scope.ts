@@ -27,4 +27,8 @@ class ConditionalNode extends Node {
   public override get children(): IConstruct[] {
     return this.condition() ? super.children : [];
   }
+
+  public override tryFindChild(id: string): IConstruct | undefined {
+    return this.condition() ? super.tryFindChild(id) : undefined;
+  }
 }

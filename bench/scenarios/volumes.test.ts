@@ -30,14 +30,16 @@ test.each([
       new FolderBackup(chart, 'uploads-backup', { folder });
     }).succeeds();
     await project.firstBackup('uploads');
-    const [{ spec: { jobTemplate: { spec: { template } } } }] = await project.list('cronjobs', 'app.kubernetes.io/component=backup');
+    const [{ spec: { jobTemplate: { spec: { template } } } }] =
+      await project.list('cronjobs', 'app.kubernetes.io/component=backup');
     template.spec.containers[0].command = ['sleep', '9999'];
     const pod = { apiVersion: 'v1', kind: 'Pod', ...template, metadata: { ...template.metadata, name: 'bench' } };
     await apply(JSON.stringify(pod), '-n', project.namespace);
     await project.kubectl('wait', 'pod/bench', '--for=condition=Ready');
 
     const command = ['python3', '-c', MEASURE, String(count), String(bytes), mode];
-    const output = await kubectl(['-n', project.namespace, 'exec', 'bench', '--', ...command], { seconds: HOUR_MS / 1000 });
+    const output = await kubectl(['-n', project.namespace, 'exec', 'bench', '--', ...command],
+      { seconds: HOUR_MS / 1000 });
 
     output.trim().split('\n').forEach((line) => print(`${count} files of ${bytes} bytes: ${line}`));
     expect(output).toContain('restore');

@@ -75,15 +75,16 @@ export interface StatefulAppProps extends ProgramProps {
   readonly metrics?: Metrics;
 
   /**
-   * Scheduled backups of each `Volume.perPod()` of each member, to an object store or as VolumeSnapshots. For a `PersistentFolder`, use `FolderBackup`.
+   * Scheduled backups of each `Volume.perPod()` of each member, to an object store or as VolumeSnapshots.
+   * For a `PersistentFolder`, use `FolderBackup`.
    *
    * @default - `backup` of `PatternDefaults`
    */
   readonly backup?: SnapshotBackup;
 
   /**
-   * Restores the volumes of a new app from VolumeSnapshots with the same volume names, and at least as many members. Remove the prop after the restore:
-   * while it is set, a member whose volumes have no files doesn't start.
+   * Restores the volumes of a new app from VolumeSnapshots with the same volume names, and at least as many members.
+   * Remove the prop after the restore: while it is set, a member whose volumes have no files doesn't start.
    *
    * @default - the volumes start empty
    */

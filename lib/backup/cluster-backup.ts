@@ -128,17 +128,27 @@ export interface ResolvedBackup extends ResolvedSchedule {
 
 /** Checks the prop `backup` of the cluster with this name, and applies the defaults. `frequent` replaces the nightly schedule. */
 export function resolveBackup(scope: Construct, name: string, given: ClusterBackup, frequent?: string): ResolvedBackup {
+  const [backup, scratchClassName] = new Check(scope).all(
+    () => resolveBackupWithoutVolume(scope, name, given, frequent),
+    () => scratchClassOf(scope, given?.scratchStorage),
+  );
+  return { ...backup, scratchClassName };
+}
+
+/** Like `resolveBackup`, for data that is restored without a temporary volume. */
+export function resolveBackupWithoutVolume(
+  scope: Construct, name: string, given: ClusterBackup, frequent?: string,
+): ResolvedBackup {
   const check = new Check(scope);
   const { namespace } = Chart.of(scope);
   const stated = check.props('backup', given);
   const props = { ...stated, path: stated.path ?? `${namespace}/${name}` };
   // more backups would shorten the time that a count covers
   const { schedule: cron = props.retention?.count === undefined ? frequent : undefined } = props;
-  const [access, schedule, drillSchedule, scratchClassName] = check.all(
+  const [access, schedule, drillSchedule] = check.all(
     () => resolveAccess(scope, 'backup', props, 'store'),
     () => resolveSchedule(check, 'backup', { ...props, schedule: cron }),
     () => drillScheduleOf(check, props.drill),
-    () => scratchClassOf(scope, props.scratchStorage),
     () => check.each(['differentialSchedule', 'incrementalSchedule'] as const, (prop) => props[prop] === undefined || checkSchedule(check, `backup.${prop}`, props[prop]!)),
     () => check.boolean('backup.autoRecover', props.autoRecover ?? false),
     () => check.that(namespace !== undefined || stated.path !== undefined,
@@ -149,7 +159,7 @@ export function resolveBackup(scope: Construct, name: string, given: ClusterBack
     .forEach(([prop, other]) => other && warnOfClockChanges(check, `backup.${prop}`, other, schedule.timeZone));
   const { retentionDays, retentionCount } = schedule;
   const facts = { location: access.location, retentionDays, retentionCount, autoRecover: props.autoRecover || undefined };
-  return { ...schedule, props, access, drillSchedule, scratchClassName, facts };
+  return { ...schedule, props, access, drillSchedule, facts };
 }
 
 function drillScheduleOf(check: Check, given: RestoreDrill | undefined): string | undefined {

@@ -52,7 +52,8 @@ export interface SnapshotDrill {
   readonly security?: Security;
 
   /**
-   * The StorageClass of the temporary volumes of VolumeSnapshots. It needs their CSI driver. With the reclaim policy `Retain`, each run leaves its disks.
+   * The StorageClass of the temporary volumes of VolumeSnapshots. It needs their CSI driver.
+   * With the reclaim policy `Retain`, each run leaves its disks.
    *
    * @default StorageClass.clusterDefault()
    */

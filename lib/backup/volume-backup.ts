@@ -70,7 +70,8 @@ function resolveBucket(scope: Construct, props: SnapshotBackup, plain: PlainText
     () => checkAppMetrics(check, metrics, () => [BACKUP_METRICS]),
     () => check.image('backup.toolsImage', image),
     () => rejectFields(check, 'backup.drill', { command, image: drillImage, security, storageClass },
-      'an object store, whose drill compares checksums on a volume of backup.scratchStorage', 'BackupStore.snapshots()'),
+      'an object store, whose drill compares checksums on a volume of backup.scratchStorage',
+      'BackupStore.snapshots()'),
     () => check.that(volumes.allowSecondPod, 'backup.store is an object store, whose backups need a second pod that '
       + 'writes to the volume, which its access mode forbids: use backup: { store: BackupStore.snapshots() }'),
   );

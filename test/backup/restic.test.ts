@@ -44,7 +44,8 @@ describe('a folder with a backup in a bucket', () => {
     expect(configOf(objects, 'uploads').backup).toMatchObject({
       autoRecover: true, retentionDays: 30, location: { path: 'shop/uploads', passphraseFile: expect.any(String) },
     });
-    expect(JSON.stringify(find(objects, 'PrometheusRule', 'uploads-backups'))).toMatch(/BackupTooOld.*RestoreDrillFailed/);
+    expect(JSON.stringify(find(objects, 'PrometheusRule', 'uploads-backups')))
+      .toMatch(/BackupTooOld.*RestoreDrillFailed/);
   });
 
   test('makes its app wait, without giving it the keys or a way to the store', () => {
@@ -74,14 +75,16 @@ describe('a folder with a backup in a bucket', () => {
     const objects = withFolder((chart, files) => aWebApp(chart, { ...files, security: { asBuilt: 'it is Apache' } }));
     const [backup] = podOf(objects, 'CronJob', 'uploads-backup').spec.containers;
 
-    expect(backup.securityContext).toMatchObject({ runAsUser: 0, capabilities: { add: expect.arrayContaining(['CHOWN']) } });
+    expect(backup.securityContext)
+      .toMatchObject({ runAsUser: 0, capabilities: { add: expect.arrayContaining(['CHOWN']) } });
     expect(gateOf(podOf(objects, 'Deployment', 'api')).securityContext.runAsUser).toBe(0);
   });
 
   test('binds no pod to a node if it is shared, and no app that is alone', () => {
     const shared = withFolder(aWebApp, undefined, { shared: true });
     const alone = withFolder((chart, files) => aWebApp(chart, { ...files, replicas: 1, rollout: Rollout.recreate() }));
-    const pods = [podOf(shared, 'CronJob', 'uploads-backup'), ...[shared, alone].map((one) => podOf(one, 'Deployment', 'api'))];
+    const pods =
+      [podOf(shared, 'CronJob', 'uploads-backup'), ...[shared, alone].map((one) => podOf(one, 'Deployment', 'api'))];
 
     expect(pods.map((pod) => followsPodsOf(pod))).toEqual([false, false, false]);
     expect(pods.slice(1).map(gateOf)).not.toContain(undefined);
@@ -131,10 +134,17 @@ describe('a folder with a backup in a bucket', () => {
     ['no app or job mounts the folder', () => withFolder(() => undefined)],
     ['api writes to the volume as the user 10001, and mailer as 33', () => withFolder((chart, files) =>
       [aWebApp(chart, files), aWorker(chart, { ...files, security: { user: 33 } })])],
-    ['which its access mode forbids', () => withFolder(aOneOffJob, {}, { adopt: { accessModes: [AccessMode.READ_WRITE_ONCE_POD] } })],
-    ['backup.drill.command doesn\'t apply to an object store', () => withFolder(aWebApp, { drill: { command: ['check'] } })],
+    ['which its access mode forbids',
+      () => withFolder(aOneOffJob, {}, { adopt: { accessModes: [AccessMode.READ_WRITE_ONCE_POD] } })],
+    ['backup.drill.command doesn\'t apply to an object store',
+      () => withFolder(aWebApp, { drill: { command: ['check'] } })],
     ['restic reaches BackupStore.gcs() only at that of its cloud', () => withFolder(aWebApp, {
-      store: BackupStore.gcs({ bucket: 'backups', endpoint: 'https://gcs.acme.test', cidrs: CIDRS, account: Account.gcp('backups@acme-shop.iam.gserviceaccount.com') }),
+      store: BackupStore.gcs({
+        bucket: 'backups',
+        endpoint: 'https://gcs.acme.test',
+        cidrs: CIDRS,
+        account: Account.gcp('backups@acme-shop.iam.gserviceaccount.com'),
+      }),
     })],
     ['scheduling.hostSpread spreads the pods', () => withFolder((chart, files) =>
       aWebApp(chart, { ...files, scheduling: { hostSpread: HostSpread.REQUIRED } }))],
@@ -151,13 +161,16 @@ describe('a folder with a backup in a bucket', () => {
 
 describe('a StatefulApp with the backup of the defaults', () => {
   const chart = aProtectedChart();
-  aStatefulApp(chart, { volumes: { '/data': Volume.perPod(Size.gibibytes(1)), '/log': Volume.perPod(Size.gibibytes(2), { name: 'log' }) } });
+  aStatefulApp(chart, {
+    volumes: { '/data': Volume.perPod(Size.gibibytes(1)), '/log': Volume.perPod(Size.gibibytes(2), { name: 'log' }) },
+  });
   const objects = objectsOf(chart);
 
   test('has a CronJob for the claims of each member', () => {
     const { metadata, spec } = podOf(objects, 'CronJob', 'queue-backup-2');
 
-    expect(spec.volumes.flatMap((one: any) => one.persistentVolumeClaim?.claimName ?? [])).toEqual(['data-queue-2', 'log-queue-2']);
+    expect(spec.volumes.flatMap((one: any) => one.persistentVolumeClaim?.claimName ?? []))
+      .toEqual(['data-queue-2', 'log-queue-2']);
     expect(spec.containers[0].env).toContainEqual({ name: 'BACKUP_GROUP', value: '2' });
     expect(metadata.labels['apps.kubernetes.io/pod-index']).toBe('2');
     expect(objects.flatMap((one) => schemaErrors(one, '1.37'))).toEqual([]);
@@ -173,7 +186,8 @@ describe('a StatefulApp with the backup of the defaults', () => {
   test('waits for all its volumes, and drills each member on a volume for all of them', () => {
     const { spec: job } = find(objects, 'CronJob', 'queue-drill').spec.jobTemplate;
 
-    expect(gateOf(podOf(objects, 'StatefulSet', 'queue')).volumeMounts.map(({ name }: any) => name)).toEqual(['data', 'log']);
+    expect(gateOf(podOf(objects, 'StatefulSet', 'queue')).volumeMounts.map(({ name }: any) => name))
+      .toEqual(['data', 'log']);
     expect([job.completions, JSON.stringify(job.template.spec.volumes)]).toEqual([3, expect.stringContaining('"3Gi"')]);
   });
 });
@@ -189,8 +203,10 @@ describe('the declared Secrets', () => {
   test('are mounted by one Job, except for those of the store, and no Role can read any', () => {
     const objects = withSecrets();
 
-    expect(backedUpSecrets(find(objects, 'CronJob', 'shop-secrets-backup')).sort()).toEqual(['mail.example', 'settings']);
-    expect(JSON.stringify(objects.filter(({ kind }) => kind === 'Role').map(({ rules }) => rules))).not.toContain('"secrets"');
+    expect(backedUpSecrets(find(objects, 'CronJob', 'shop-secrets-backup')).sort())
+      .toEqual(['mail.example', 'settings']);
+    expect(JSON.stringify(objects.filter(({ kind }) => kind === 'Role').map(({ rules }) => rules)))
+      .not.toContain('"secrets"');
     expect(objects.flatMap((one) => schemaErrors(one, '1.37'))).toEqual([]);
   });
 
@@ -201,7 +217,8 @@ describe('the declared Secrets', () => {
   });
 
   test('are never backed up without a passphrase', () => {
-    expect(find(withSecrets(aProtectedChart({ passphrase: undefined })), 'CronJob', 'shop-secrets-backup')).toBeUndefined();
+    expect(find(withSecrets(aProtectedChart({ passphrase: undefined })), 'CronJob', 'shop-secrets-backup'))
+      .toBeUndefined();
   });
 
   test('lose their backup with the last construct that declares one', () => {

@@ -16,7 +16,8 @@ export function diagnoseResticStatus(view: ClusterView, status: KubeObject): Dia
   if (!isResticStatus(status)) {
     return [];
   }
-  const config = parsed(view.find('ConfigMap', `${constructName(status)}-backup-config`, status)?.data?.['config.json']);
+  const config =
+    parsed(view.find('ConfigMap', `${constructName(status)}-backup-config`, status)?.data?.['config.json']);
   const replicaSets: string[] = config?.pods === undefined ? [] : config.replicaSets;
   const waits = replicaSets.flatMap((name, group) => {
     const task = replicaSets.length === 1 ? 'volumes' : `volumes-${group}`;
@@ -28,13 +29,16 @@ export function diagnoseResticStatus(view: ClusterView, status: KubeObject): Dia
   });
   const why: string | undefined = parsed(status.data?.why);
   const state = waits.length > 0 ? 'waiting' : 'done';
-  return [...why ? [{ state, cause: state === 'done' ? 'controller' : 'restoring', message: why } as const] : [], ...waits];
+  return [...why ? [{ state, cause: state === 'done' ? 'controller' : 'restoring', message: why } as const] : [],
+    ...waits];
 }
 
 /** The pod retries by itself, so its faults fail nothing. */
 function problemsOf(view: ClusterView, workload: KubeObject | undefined): Diagnosis[] {
   const pods = workload ? view.ownedBy(workload, 'Pod').filter(({ metadata }) => !metadata.deletionTimestamp) : [];
-  const found = workload && pods.length < workload.spec.replicas ? [rejectionProblem(view, workload, workload) ?? []].flat()
+  const found = workload && pods.length < workload.spec.replicas
+    ? [rejectionProblem(view, workload, workload) ?? []].flat()
     : pods.flatMap((pod) => diagnosePod({ view, workload: workload!, pod }));
-  return found.filter(({ cause }) => cause !== 'starting').map((one) => ({ ...one, state: 'waiting', cause: 'restoring' }));
+  return found.filter(({ cause }) => cause !== 'starting')
+    .map((one) => ({ ...one, state: 'waiting', cause: 'restoring' }));
 }

@@ -72,7 +72,8 @@ export class ResticPath extends Construct {
   /** Creates the CronJob `<name>-<task>`. */
   public addJob({ task, program, resources, env, permissions = [], run }: ResticJobProps): JobWorkload {
     const { name, imagePull: pull, scheduling, backup } = this.props;
-    const { access, timeZone, suspend, deadlineSeconds, [task === 'drill' ? 'drillSchedule' : 'schedule']: cron } = backup;
+    const { access, timeZone, suspend, deadlineSeconds, [task === 'drill' ? 'drillSchedule' : 'schedule']: cron } =
+      backup;
     const [scope, isDrill] = [new Construct(this, task), task === 'drill'];
     const tool = this.tool(scope, `${name}-${task}`, task, program);
     const { user, ...groups } = resolveSecurity(scope, 'security', undefined, PYTHON.user);

@@ -45,7 +45,8 @@ export function smallResticResources(scope: Construct): ResolvedResources {
 }
 
 /** Returns why restic can't reach a store, if it can't. */
-export function endpointProblem({ type, host, port, tls, storageAccount, endpoint }: BackupLocation): string | undefined {
+export function endpointProblem(location: BackupLocation): string | undefined {
+  const { type, host, port, tls, storageAccount, endpoint } = location;
   const isOfCloud = type === BackupStoreType.GCS
     ? host === 'storage.googleapis.com' : host.startsWith(`${storageAccount}.blob.`);
   return type === BackupStoreType.S3 || (isOfCloud && tls && port === 443) ? undefined

@@ -5,7 +5,7 @@ import { Defaults, digest, warn } from '../../core';
 import { ConditionalScope, isInTree } from '../../core/manifest';
 import { volumeName } from '../../pod';
 import { JobWorkload, Metrics, pythonOf } from '../../workload';
-import { ClusterBackup, resolveBackup } from '../cluster-backup';
+import { ClusterBackup, resolveBackupWithoutVolume } from '../cluster-backup';
 import { ResticPath } from './restic-path';
 import { endpointProblem, smallResticResources } from './restic-pod';
 
@@ -47,7 +47,7 @@ class SecretBackup extends Construct {
     const prefix = path.toLowerCase().replaceAll('/', '-');
     const name = `${NAME.test(prefix) ? prefix : digest(path)}-secrets`;
     // each backup restores the previous one
-    const backup = resolveBackup(this, name, { ...given, drill: { enabled: false } });
+    const backup = resolveBackupWithoutVolume(this, name, { ...given, drill: { enabled: false } });
     const problem = endpointProblem(backup.access.location);
     if (problem !== undefined) {
       warn(this, 'missing-backup', `the declared Secrets have no backup, because ${problem}: use BackupStore.s3()`);
@@ -65,7 +65,8 @@ class SecretBackup extends Construct {
   public add(name: string): void {
     if (!this.names.has(name)) {
       this.names.add(name);
-      const [volume, secret] = [volumeName(SECRET_VOLUME, name), { secretName: name, optional: true, defaultMode: 0o440 }];
+      const [volume, secret] =
+        [volumeName(SECRET_VOLUME, name), { secretName: name, optional: true, defaultMode: 0o440 }];
       this.workload?.pod.addVolume({ name: volume, secret }, { volume, path: `/secrets/${name}`, readOnly: true });
     }
   }

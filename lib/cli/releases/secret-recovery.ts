@@ -22,7 +22,8 @@ export async function recoverSecrets(
       continue;
     }
     if (invocation.options['dry-run']) {
-      invocation.warn(`a deploy restores missing Secrets from the backups of ${constructName(cronJob)}, if there are any`);
+      invocation.warn(`a deploy restores missing Secrets from the backups of ${constructName(cronJob)}, `
+        + 'if there are any');
       continue;
     }
     invocation.warn(`looking for backups of the Secrets of ${session.namespace}`);

@@ -42,13 +42,15 @@ export async function readSecretBackup(
   const pod = new TemporaryPod(callerOf(session), reader.objects);
   await pod.checkSecrets(storeSecrets(location));
   const output = await pod.whileRunning(signal, warn, (name) =>
-    session.kubectl.run(['exec', name, `--namespace=${namespace}`, `--container=${CONTAINER}`, '--', ...reader.command, at],
+    session.kubectl.run(['exec', name, `--namespace=${namespace}`, `--container=${CONTAINER}`, '--',
+      ...reader.command, at],
       { seconds: READ_SECONDS }).catch(({ message }) => {
       throw new InputError(`the backups of the Secrets can't be read: ${message}`);
     }));
   const backup: { at: string; secrets?: Record<string, Record<string, string>> } = JSON.parse(output);
   const isOfUser = (name: string): boolean => !creatorOf(secretCalled(name, namespace), new ObjectSet(objects));
-  return Promise.all(Object.entries(backup.secrets ?? {}).filter(([name]) => isOfUser(name)).map(async ([name, data]) => {
+  const secrets = Object.entries(backup.secrets ?? {}).filter(([name]) => isOfUser(name));
+  return Promise.all(secrets.map(async ([name, data]) => {
     const store = await SecretStore.open(session, name);
     const changes = [...store.effective(valuesOf({ ...secretCalled(name, namespace), data }))];
     const thatAre = (present: boolean): Changes =>

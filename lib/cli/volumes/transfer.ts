@@ -21,7 +21,8 @@ export async function dumpFiles(claim: Claim, output: string | Writable, invocat
   const { options, warn } = invocation;
   const path = pathOf(options.path);
   const { objects, command } = options.at === undefined
-    ? await presentReader(claim, path, options.image) : await pastReader(claim, path, parseTime(options.at, Date.now()));
+    ? await presentReader(claim, path, options.image)
+    : await pastReader(claim, path, parseTime(options.at, Date.now()));
   await inPod(claim, objects, invocation, (container) => stream(container, placeOf(claim), command, output, warn));
 }
 
@@ -32,7 +33,8 @@ export async function loadFiles(claim: Claim, input: Readable, invocation: Invoc
     const alone = users.filter(({ kind, spec }) => kind === 'StatefulSet' || spec.strategy?.type === 'Recreate');
     stopAt(invocation, alone.length === 0 || pods.length === 0 || isDisposable(session) ? [] : [{
       id: FILES_IN_USE,
-      message: `${listed(alone.map(constructName))} must be alone on the files of ${name}, and runs: scale it to zero first`,
+      message: `${listed(alone.map(constructName))} must be alone on the files of ${name}, and runs: `
+        + 'scale it to zero first',
     }]);
     await confirmEmptying(session, invocation, `overwrites files of ${name}`);
   }

@@ -21,7 +21,8 @@ export function volumePod(claim: Claim, writes: boolean, givenImage?: string): P
   const { owner, template: { metadata, spec: app } } = ownerOf(claim);
   const gate = app.initContainers?.find((one: any) => one.name === AWAIT_FILES);
   const files = { name: 'files', mountPath: FILES, readOnly: !writes };
-  const common = { image: givenImage ?? gate?.image ?? PYTHON_IMAGE, securityContext: RESTRICTED, resources: RESOURCES };
+  const common =
+    { image: givenImage ?? gate?.image ?? PYTHON_IMAGE, securityContext: RESTRICTED, resources: RESOURCES };
   const spec = {
     automountServiceAccountToken: false, enableServiceLinks: false,
     restartPolicy: 'Never', activeDeadlineSeconds: IDLE_SECONDS, terminationGracePeriodSeconds: 1,
@@ -35,7 +36,10 @@ export function volumePod(claim: Claim, writes: boolean, givenImage?: string): P
       ...common, name: CONTAINER, command: ['python3', '-ISc', IDLE],
       volumeMounts: [files, { name: 'programs', mountPath: PROGRAMS, readOnly: true }],
     }],
-    volumes: [{ name: 'files', persistentVolumeClaim: { claimName: claim.name } }, { name: 'programs', configMap: { name } }],
+    volumes: [
+      { name: 'files', persistentVolumeClaim: { claimName: claim.name } },
+      { name: 'programs', configMap: { name } },
+    ],
   };
   // the pods that share the folder follow it, and the hooks of backups leave it out
   const shared = Object.entries(metadata.labels).filter(([key]) => key === FOLDER_LABEL + claim.name);
@@ -64,7 +68,8 @@ function ownerOf({ name, users }: Claim): { owner: ReturnType<typeof ownersIn>[0
 }
 
 function placement({ pods, isShared }: Claim, { nodeSelector, tolerations, affinity }: any): object {
-  const nodes = [...pods].sort((a, b) => Number(!!a.metadata.deletionTimestamp) - Number(!!b.metadata.deletionTimestamp))
+  const nodes = [...pods]
+    .sort((a, b) => Number(!!a.metadata.deletionTimestamp) - Number(!!b.metadata.deletionTimestamp))
     .flatMap(({ spec }) => spec.nodeName ?? []);
   const term = { matchFields: [{ key: 'metadata.name', operator: 'In', values: nodes.slice(0, 1) }] };
   const nodeAffinity = isShared || nodes.length === 0 ? affinity?.nodeAffinity

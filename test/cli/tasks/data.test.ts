@@ -62,7 +62,7 @@ describe('dump', () => {
     const folder = folderWith({});
 
     for (const name of ['a.sql', 'a.sql.gz']) {
-      await stream(serverWith(EXEC), ['printf', 'M\\374\\r\\n'], join(folder, name), () => {});
+      await stream(serverWith(EXEC), 'shop', ['printf', 'M\\374\\r\\n'], join(folder, name), () => {});
     }
 
     const [plain, packed] = ['a.sql', 'a.sql.gz'].map((name) => readFileSync(join(folder, name)));
@@ -74,7 +74,7 @@ describe('dump', () => {
     const folder = folderWith({ 'old.sql': 'old' });
 
     for (const name of ['old.sql', 'new.sql']) {
-      await expect(stream(serverWith(EXEC), ['sh', '-c', 'echo part; exit 1'], join(folder, name), () => {})).rejects
+      await expect(stream(serverWith(EXEC), 'shop', ['sh', '-c', 'echo part; exit 1'], join(folder, name), () => {})).rejects
         .toThrow('incomplete');
     }
 

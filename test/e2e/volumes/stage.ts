@@ -9,7 +9,8 @@ export const ODD_FILES = `
 import os, sys
 os.chdir(sys.argv[1])
 os.makedirs('photos/2027/empty')
-for name in [b'plain.txt', 'photos/2027/grüße 😀.jpg'.encode(), b'new\\nline', b'latin-\\xe4', b'-rf', b'.hidden', b'[a]*']:
+for name in [b'plain.txt', 'photos/2027/grüße 😀.jpg'.encode(), b'new\\nline', b'latin-\\xe4',
+             b'-rf', b'.hidden', b'[a]*']:
   open(name, 'wb').write(name * 1000)
 open('large.bin', 'wb').write(os.urandom(20 << 20))
 os.chmod('plain.txt', 0o600); os.chmod('-rf', 0o751); os.chmod('photos/2027', 0o550)

@@ -35,7 +35,7 @@ async function objectsWithBackups({ cluster, namespace, stage }: Session): Promi
   const live = await cluster.list(STORE_RESOURCES, namespace);
   const objects = secretBackupsIn(live).length > 0 || !stage?.isNamed ? live
     : (await stage.synthesize()).manifests.objects.map((object) => inNamespace(object, namespace))
-      .filter(({ metadata }) => metadata.namespace === namespace);
+        .filter(({ metadata }) => metadata.namespace === namespace);
   if (secretBackupsIn(objects).length === 0) {
     throw new InputError(`the namespace ${namespace} has no backup of Secrets, which needs a backup with a passphrase `
       + 'in PatternDefaults: deploy the manifests that have one, or name their stage');
@@ -53,7 +53,8 @@ function chosen(all: BackedUpSecret[], name: string | undefined, keys: string[])
   }
   const unknown = keys.filter((key) => !found.some((one) => one.keys.includes(key)));
   if (unknown.length > 0) {
-    throw new InputError(`the backup of ${found[0].at} has no key ${unknown.join(', ')}: choose another time with --at`);
+    throw new InputError(`the backup of ${found[0].at} has no key ${unknown.join(', ')}: `
+      + 'choose another time with --at');
   }
   const named = <T>(changes: Map<string, T>): Map<string, T> =>
     new Map([...changes].filter(([key]) => keys.length === 0 || keys.includes(key)));

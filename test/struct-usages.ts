@@ -1,6 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  Labels, NetworkPolicy, Patch, PatternDefaults, PodManagementPolicy, ScalingTrigger, ValkeyImage, ValkeyVersion, VolumeAttributesClass,
+  BackupStore, Labels, NetworkPolicy, Patch, PatternDefaults, PodManagementPolicy, ScalingTrigger, ValkeyImage,
+  ValkeyVersion, VolumeAttributesClass,
 } from '../lib';
 import { MINIMAL, aCluster, aStore } from './backup/given';
 import { MemoEngine } from './engines/memo';
@@ -33,6 +34,8 @@ const HANDWRITTEN: [struct: string, build: Usage['build'], given?: object][] = [
   ['RestoreSource', (chart, props) => aCluster({ restoreFrom: { store: aStore(), path: 'shop/old', ...props } }, undefined, chart)],
   ['S3StoreProps', (chart, props) => aCluster({ backup: { store: aStore(props) } }, undefined, chart)],
   ['ScratchStorage', (chart, scratchStorage) => aCluster({ backup: { store: aStore(), scratchStorage } }, undefined, chart)],
+  ['SnapshotDrill', (chart, drill) =>
+    aStatefulApp(chart, { backup: { store: BackupStore.snapshots(), drill: { command: ['check'], ...drill } } })],
   ['EngineSpec', (chart, props) => aBroker(chart, () => props)],
   ['EndpointLogin', (chart, login) => aWebApp(chart).connectTo(aBroker(chart, () => ({
     clientUri: 'memo://{username}:{password}@{host}',

@@ -29,9 +29,10 @@ const SECRET_IN_HOOK = 'would be visible in the YAML: read it from a variable or
 
 /**
  * Scheduled backups of a `PersistentFolder`, by the CronJob `<folder>-backup`: with restic to an object store, or as VolumeSnapshots.
+ * It takes the store from `backup` of `PatternDefaults`, unless it has its own.
  *
  *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
- *     new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: { store, passphrase, autoRecover: true } });
+ *     new FolderBackup(chart, 'uploads-backup', { folder: uploads });
  */
 export class FolderBackup extends Construct {
   private readonly job?: ApiObject;

@@ -69,7 +69,9 @@ describeWithPython('compared with the requests of its programs,', () => {
     test('allows each of them', () => {
       // only a cluster with snapshots or a custom engine starts its first backup by a CronJob
       const denied = requestsOfRole().filter((request) => !grants.some((grant) => allows(grant, request)))
-        .filter(({ verb, resource }) => `${verb} ${resource}` !== 'patch cronjobs/status');
+        .filter(({ verb, resource }) => `${verb} ${resource}` !== 'patch cronjobs/status')
+        // the keeper of a path with restic overrides the method with this request
+        .filter(({ file }) => !(role.endsWith('-backups') && file === 'backup.lease_keeper.py'));
 
       expect(denied.map(({ file, verb, resource, name = '' }) => `${file}: ${verb} ${resource} ${name}`)).toEqual([]);
     });

@@ -82,7 +82,7 @@ export class ResticPath extends Construct {
       account: accountFor(access, [this.statusPermission(...isDrill ? [] : ['get'], 'patch'), ...permissions]),
       pod: { pull, scheduling, ...groups },
       terminationGrace: TERMINATION_GRACE,
-      container: { ...tool.container(`${program}.py`, ...isDrill ? [task] : []), name: task, env, resources },
+      container: { ...tool.container(`${program}.py`), name: task, env, resources },
       helpers: [installRestic(resources)],
       // the failure of a drill is a result
       run: { deadlineSeconds, retries: isDrill ? 0 : RETRIES, ...run },

@@ -96,7 +96,7 @@ export class ResticVolumes extends Construct {
     const { groups, backup: { drillResources: resources, scratchSize, scratchClassName } } = this.props;
     const policy = groups.length === 1 ? {} : { completionMode: 'Indexed', completions: groups.length, parallelism: 1 };
     const run = { keepForSeconds: KEEP_WITH_SCRATCH.toSeconds(), policy };
-    const { job, pod, labels } = this.path.addJob({ task: 'drill', program: 'volume_job', resources, run });
+    const { job, pod, labels } = this.path.addJob({ task: 'drill', program: 'volume_drill', resources, run });
     const spec = {
       accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem', storageClassName: scratchClassName,
       resources: { requests: { storage: sizeQuantity(scratchSize) } },

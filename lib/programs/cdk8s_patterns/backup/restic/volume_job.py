@@ -1,5 +1,5 @@
 """The program of the pods that back up volumes. Without an argument it is a Job, and with `first` the pod that the
-controller starts for a restore or the first backup. `drill` tests a restore.
+controller starts for a restore or the first backup.
 """
 import contextlib
 import os
@@ -7,7 +7,7 @@ import signal
 import sys
 import threading
 import time
-from typing import Iterator, List
+from typing import Iterator
 
 from ...common import logger
 from ...common.log_once import LogOnce
@@ -17,11 +17,9 @@ from ..job import backup_job
 from ..path_lease import Lease
 from ..snapshots import snapshot_hooks
 from . import app_pods, history, past_files, reading, settings
-from .repository import Repository
 from .restic_lease import ResticLease
 from .volume_backup import VolumeBackup
 
-SCRATCH = '/scratch'
 RETRY_SECONDS = 2
 YIELD_SECONDS = 5
 
@@ -87,20 +85,6 @@ class Group:
         return (settings.needs_first_backup(self.config, backup_status.read(self.name), self.index)
                 and any(map(app_pods.is_running, app_pods.read(self.config, self.index))))
 
-    def drill(self) -> str:
-        summaries: List[str] = []
-        for claim in self.claims:
-            repository = Repository(self.config['backup']['location'], claim)
-            snapshot = history.as_of(repository)
-            if time.time() - snapshot.at > self.config['maximumAgeSeconds']['backup']:
-                raise OSError('%s of %s is older than its schedule allows: check the CronJob of the backups'
-                              % (history.describe(snapshot), claim))
-            repository.run('restore', snapshot.id, '--no-lock', '--verify', '--quiet', *history.ATTRIBUTES,
-                           '--target', '%s/%s' % (SCRATCH, claim))
-            summaries.append('restored and verified %d files of %s from %s'
-                             % (snapshot.files - 1, claim, history.describe(snapshot)))
-        return ', '.join(summaries)
-
 
 def on_demand() -> None:
     """Runs until the controller removes the pod. A backup ends the process, which the kubelet starts again."""
@@ -124,7 +108,7 @@ if __name__ == '__main__':
     action, *arguments = sys.argv[1:] or ['backup']
     if action == 'first':
         on_demand()
-    if action not in ('backup', 'drill'):
+    if action != 'backup':
         reading.run(action, arguments, past_files.dump)
     own = Group()
-    backup_job.run(own.name, own.task(action), own.back_up if action == 'backup' else own.drill)
+    backup_job.run(own.name, own.task('backup'), own.back_up)

@@ -10,7 +10,7 @@ module.exports = {
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/test/e2e/'],
   // the packages that `.ci/run` makes have package files of their own
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],
-  // fast-check and its generator are ES modules
+  // these packages are ES modules
   transform: { '\\.ts$|/node_modules/.*\\.js$': require.resolve('./test/jest/transform.js') },
-  transformIgnorePatterns: ['/node_modules/(?!fast-check/|pure-rand/)'],
+  transformIgnorePatterns: ['/node_modules/(?!fast-check/|pure-rand/|@exodus/bytes/|parse-duration/)'],
 };

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 
 /** Unlike jsii's default, this emits ES modules: only these can be bundled into one scope, without unused code. */
 const compilerOptions = {
-  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2022'], module: 'es2020', moduleResolution: 'bundler',
+  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['esnext'], module: 'es2020', moduleResolution: 'bundler',
   types: ['node'], strict: true, declaration: true, noEmitOnError: true, skipLibCheck: true,
 };
 writeFileSync('tsconfig.jsii.json', JSON.stringify({ compilerOptions, include: ['lib/**/*.ts'] }));

@@ -17,8 +17,3 @@ export function setOwn(object: any, key: string, value: unknown): void {
     object[key] = value;
   }
 }
-
-/** Returns the value of a key, and creates it at the first call. */
-export function ensureEntry<K, V>(map: Map<K, V>, key: K, create: (key: K) => V): V {
-  return map.get(key) ?? map.set(key, create(key)).get(key)!;
-}

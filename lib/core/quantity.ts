@@ -1,5 +1,6 @@
 import type { Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
+import { parseQuantity } from '../analysis/objects';
 import { quantity } from './scalars';
 
 const UNITS = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi'];
@@ -26,5 +27,5 @@ export function cpuQuantity(cpu: string): k8s.Quantity {
 
 /** Converts a valid CPU quantity to millicores. */
 export function millicores(cpu: string): number {
-  return cpu.endsWith('m') ? Number.parseFloat(cpu) : Number.parseFloat(cpu) * 1000;
+  return Math.round(parseQuantity(cpu)! * 1e6) / 1000;
 }

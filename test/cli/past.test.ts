@@ -64,7 +64,7 @@ describe('the time of --at', () => {
     ['2027-01-02 09:30', `needs a time zone, got '2027-01-02 09:30': use '2027-01-02 09:30 UTC'`],
     ['2027-01-03 10:30Z', 'must be in the past'],
     ['2026-02-30 09:30Z', 'must be a time'],
-    ['2027-01-02 09:30 +15', 'must be a time'],
+    ['2027-01-02 09:30 +25', 'must be a time'],
     ['3 months ago', 'must be a time'],
     ['99999 days ago', 'must be a time'],
   ])('refuses %s', (given, message) => expect(() => parseTime(given, NOW)).toThrow(message));

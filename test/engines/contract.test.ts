@@ -251,7 +251,7 @@ describe('the engines of the library', () => {
   const HELPERS = [
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'ParameterChecker', 'ValueFormat',
     'checkedInterpreter', 'checkReason', 'entryPoints', 'optionalModules', 'requireInImage', 'clientSupport', 'checkClientStores',
-    'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'writeYaml',
+    'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'toYaml',
     'FIRST_COMMAND', 'fewerThan', 'missingMemberAlert', 'outageAlert', 'recently', 'runbook', 'SLOW_DATABASE', 'lockQueueAlert',
   ];
   /** Custom engines can't have the pooler, imports, or a generated certificate beside a declared one. */

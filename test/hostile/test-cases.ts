@@ -1,6 +1,5 @@
 import { Duration, Size } from 'cdk8s';
 import * as library from '../../lib';
-import { ensureEntry } from '../../lib/core';
 import { KEYS as S3_KEYS, aStore } from '../backup/given';
 import { postgresql, valkey } from '../given';
 import type { Assembly, Declaration, Type, Value } from './assembly';
@@ -177,7 +176,7 @@ export class TestCases {
 
   /** The static methods that return this type or a subtype, also of other classes. */
   public factories(declaration: Declaration): Factory[] {
-    return ensureEntry(this.factoriesByType, declaration.fqn, () => Object.values(this.api).flatMap((of) => (of.methods ?? [])
+    return this.factoriesByType.getOrInsertComputed(declaration.fqn, () => Object.values(this.api).flatMap((of) => (of.methods ?? [])
       .filter((method) => method.static && this.isA(method.returns?.type.fqn, declaration))
       .map(({ name, parameters = [] }) => ({ of, name, parameters })))
       // an ApiObject isn't valid at all places, and neither is the construct around one

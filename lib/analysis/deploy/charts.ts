@@ -1,6 +1,5 @@
 import { posix } from 'path';
 import type { KubeObject } from '../objects';
-import { grouped } from '../status';
 import { ObjectSet, idOf } from '../updates';
 import { ChartName, isSameChart } from './marks';
 import { continues, filesOutside, isOtherStage, isPlain, isWorkload } from './recognition';
@@ -34,7 +33,7 @@ export function chartsOf(source: Source, records: ChartRecord[], takesOver = fal
   const plain = ofStage.filter((record) => isPlain(record) && continues(source, record, takesOver));
   const parts: [ChartName, Definition[]][] = plain.map((record) => [record, []]);
   // two folders can have the same chart for two namespaces
-  const byChart = grouped(all, (one) => chartOfFile(one.file) ? one.file : names.get(one) ?? one.file);
+  const byChart = Map.groupBy(all, (one) => chartOfFile(one.file) ? one.file : names.get(one) ?? one.file);
   for (const definitions of byChart.values()) {
     const [name, namespace] = [names.get(definitions[0]), mainNamespace(definitions) ?? fallback];
     if (name !== undefined) {
@@ -48,7 +47,7 @@ export function chartsOf(source: Source, records: ChartRecord[], takesOver = fal
     }
   }
   const elsewhere = new Map<string, string[]>();
-  const charts = [...grouped(parts, ([{ name, namespace }]) => `${namespace}/${name}`).values()].map((ofChart) => {
+  const charts = [...Map.groupBy(parts, ([{ name, namespace }]) => `${namespace}/${name}`).values()].map((ofChart) => {
     const [[chart]] = ofChart;
     const record = records.find((one) => isSameChart(one, chart));
     const outside = filesOutside(source, record);
@@ -82,7 +81,7 @@ const chartOfFile = (file: string): string | undefined => CHART_FILE.exec(posix.
 
 /** Returns the name that a cdk8s program has given to the chart of each object. Labels tell it only where the file doesn't. */
 function namesOf(all: Definition[]): Map<Definition, string | undefined> {
-  const labelled = grouped(all.filter(({ object }) => applicationOf(object)), ({ file }) => unitOf(file));
+  const labelled = Map.groupBy(all.filter(({ object }) => applicationOf(object)), ({ file }) => unitOf(file));
   return new Map(all.map((one) => {
     const neighbour = labelled.get(unitOf(one.file))
       ?.find(({ object }) => [undefined, object.metadata.namespace].includes(one.object.metadata.namespace));
@@ -109,5 +108,5 @@ function newPlainChart({ roots: [root] }: Source, namespace: string, records: Ch
 
 function mainNamespace(definitions: Definition[]): string | undefined {
   const namespaces: string[] = definitions.flatMap(({ object }) => object.metadata.namespace ?? []).sort();
-  return [...grouped(namespaces, String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+  return [...Map.groupBy(namespaces, String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }

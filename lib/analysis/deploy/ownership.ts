@@ -1,5 +1,4 @@
 import { KubeObject, displayName } from '../objects';
-import { grouped } from '../status';
 import { ObjectSet, idOf, listed } from '../updates';
 import type { Inventory } from './inventory';
 import { hasMark, markOf, marksOn } from './marks';
@@ -43,7 +42,7 @@ export class Owners {
 
   constructor(private readonly inventory: Inventory) {
     const { own, others } = inventory;
-    this.entries = grouped(others.flatMap((record) => currentEntries(record).map((entry) => ({ record, entry }))), ({ entry }) => idOf(entry.object));
+    this.entries = Map.groupBy(others.flatMap((record) => currentEntries(record).map((entry) => ({ record, entry }))), ({ entry }) => idOf(entry.object));
     this.known = new Set([...own, ...others].map(markOf));
   }
 

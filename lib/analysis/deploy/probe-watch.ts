@@ -1,4 +1,4 @@
-import { ConstructStatus, Diagnosis, Status, conditionOf, grouped, isReady, stateOf, timeOf } from '../status';
+import { ConstructStatus, Diagnosis, Status, conditionOf, isReady, stateOf, timeOf } from '../status';
 import type { ObjectSet } from '../updates';
 import { constructOf } from './order';
 
@@ -14,7 +14,7 @@ export class ProbeWatch {
 
   constructor(before: ObjectSet, seconds: number) {
     const serving = before.ofType('Pod').filter((pod) => isReady(pod) && pod.metadata.ownerReferences?.[0].kind === 'ReplicaSet');
-    for (const [construct, pods] of grouped(serving, constructOf)) {
+    for (const [construct, pods] of Map.groupBy(serving, constructOf)) {
       const starts = pods.map((pod) =>
         timeOf(conditionOf(pod, 'Ready').lastTransitionTime) - timeOf(pod.status.containerStatuses?.[0].state.running?.startedAt));
       this.limits.set(construct, Math.max(seconds * 1000, SLOWER * Math.min(...starts)));

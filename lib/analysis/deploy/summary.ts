@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'util';
 import { KubeObject, containersOf, isGate, podTemplateOf } from '../objects';
-import { Program, constructName, grouped, isOfTeam, mainContainerOf, versionChange, versionOf } from '../status';
+import { Program, constructName, isOfTeam, mainContainerOf, versionChange, versionOf } from '../status';
 import {
   Change, Finding, ObjectSet, UpdateReport, componentOf, idOf, isOfMembers, namespaceOf, templateChanges, updateOf,
 } from '../updates';
@@ -44,7 +44,7 @@ export function summaryOf(
       .map((object) => ({ object, said: [[' is removed', ' are removed'] as Phrase] })),
   ].flatMap(({ object, said }) => said.map((phrase) => ({ object, phrase })));
   const isSpread = new Set(phrases.map(({ object }) => namespaceOf(object))).size > 1;
-  return [...grouped(phrases, ({ phrase }) => phrase[0]).values()].map((alike) => {
+  return [...Map.groupBy(phrases, ({ phrase }) => phrase[0]).values()].map((alike) => {
     const names = new Set(alike.map(({ object }) => isSpread ? constructOf(object) : constructName(object)));
     const [singular, plural = singular] = alike[0].phrase;
     return `${[...names].join(', ')}${names.size > 1 ? plural : singular}`;

@@ -65,16 +65,6 @@ export function parsed(json: string | undefined): any {
   }
 }
 
-/** Returns the items by their key, in their order. */
-export function grouped<T>(items: T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    groups.set(key, groups.get(key) ?? []).get(key)!.push(item);
-  }
-  return groups;
-}
-
 /** The indexes of a snapshot. It notes the logs and namespaces that a rule has missed. */
 export class ClusterView {
   public readonly live: ObjectSet;
@@ -87,9 +77,9 @@ export class ClusterView {
 
   constructor(public readonly snapshot: Snapshot) {
     this.live = new ObjectSet(snapshot.live.filter(({ metadata }) => metadata.labels?.[TASK_LABEL] === undefined));
-    this.children = grouped(snapshot.live, ({ metadata }) => metadata.ownerReferences?.[0]?.uid);
+    this.children = Map.groupBy(snapshot.live, ({ metadata }) => metadata.ownerReferences?.[0]?.uid);
     const events = this.live.ofType('Event').sort((a, b) => lastSeen(b) - lastSeen(a));
-    this.events = grouped(events, ({ involvedObject }) => involvedObject?.uid);
+    this.events = Map.groupBy(events, ({ involvedObject }) => involvedObject?.uid);
   }
 
   /** The workloads and their NetworkPolicies. */

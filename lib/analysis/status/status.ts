@@ -2,7 +2,7 @@ import { KubeObject, typeOf } from '../objects';
 import { HIBERNATED, componentOf, idOf, isBackupPod, isOfMembers, namespaceOf } from '../updates';
 import { unappliedField } from './applied';
 import { unscaled } from './autoscaled';
-import { ClusterView, LogRequest, Snapshot, grouped, parsed } from './cluster-view';
+import { ClusterView, LogRequest, Snapshot, parsed } from './cluster-view';
 import { Diagnosis, State, stateOf, waiting } from './diagnosis';
 import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
@@ -51,7 +51,7 @@ export function statusOf(snapshot: Snapshot): Status {
   const all = snapshot.declared ?? currentObjects(view);
   const objects = snapshot.names?.flatMap((name) => objectsCalled(view, all, name)) ?? all;
   const checked = objects.filter((object) => isCheckable(view, object));
-  const byConstruct = grouped(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
+  const byConstruct = Map.groupBy(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
   const constructs = [...byConstruct.keys()].sort().flatMap((key) => statusOfConstruct(view, byConstruct.get(key)!) ?? []);
   for (const name of snapshot.names?.filter((one) => objectsCalled(view, all, one).length === 0) ?? []) {
     constructs.push({ namespace: snapshot.namespaces[0], name, kind: '', state: 'waiting', diagnoses: [waiting('not-applied', 'there is no such construct')] });
@@ -78,7 +78,7 @@ function logsToRead({ missingLogs, snapshot }: ClusterView, state: State): LogRe
 function currentObjects(view: ClusterView): KubeObject[] {
   const objects = view.live.all.filter(({ kind, metadata }) => metadata.namespace === view.snapshot.namespaces[0] && !metadata.deletionTimestamp
     && !['Event', 'Pod', 'ReplicaSet'].includes(kind) && !(kind === 'Job' && metadata.ownerReferences));
-  const jobs = grouped(objects.filter(({ kind }) => kind === 'Job'), (job) => `${constructName(job)}/${componentOf(job)}`);
+  const jobs = Map.groupBy(objects.filter(({ kind }) => kind === 'Job'), (job) => `${constructName(job)}/${componentOf(job)}`);
   const current = [...jobs.values()].map((versions) => versions.find((job) => gatedBy(view, job).length > 0) ?? newestOf(versions)!);
   return [...objects.filter(({ kind }) => kind !== 'Job'), ...current];
 }
@@ -106,7 +106,7 @@ function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructS
   if (main === undefined && componentOf(objects[0]) === 'web') {
     found.unshift(NO_WORKLOAD);
   }
-  const distinct = [...grouped(found, ({ state, cause, message }) => state + (cause === 'not-applied' ? cause : message)).values()]
+  const distinct = [...Map.groupBy(found, ({ state, cause, message }) => state + (cause === 'not-applied' ? cause : message)).values()]
     .map((alike) => alike.find(({ solutions }) => solutions?.length) ?? alike[0]);
   const named = main ?? objects[0];
   const live = main && view.live.get(idOf(main));

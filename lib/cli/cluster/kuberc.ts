@@ -13,7 +13,7 @@ export function withoutPreferences(): NodeJS.ProcessEnv {
   if (!content?.includes('credentialPlugin')) {
     return { ...process.env, KUBERC: 'off' };
   }
-  const documents = new DocumentParser(() => {}).parse(content, path).map(({ value }) =>
+  const documents = new DocumentParser().parse(content, path).map(({ value }) =>
     JSON.stringify({ ...value as object, defaults: undefined, overrides: undefined, aliases: undefined }));
   const folder = mkdtempSync(join(tmpdir(), 'kuberc-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));

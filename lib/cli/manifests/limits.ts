@@ -22,4 +22,8 @@ export function checkLength(text: string, place: string): void {
   if (text.length > MAX_DOCUMENT && !/^\s*\[|\bkind["']?[ \t]*:[ \t]*["']?\w*List\b/.test(text)) {
     throw tooLarge(place);
   }
+  // nearly each value ends with one of these
+  if (text.length > MAX_DOCUMENT && text.split(/[,\n]/, MAX_VALUES).length === MAX_VALUES) {
+    throw tooMany(place);
+  }
 }

@@ -1,9 +1,10 @@
 import { KubeObject, isMap, isStandard } from '../../analysis/objects';
 import { identityProblem } from '../../analysis/updates';
 import { InputError } from '../terminal';
-import { DocumentParser, notRendered } from './documents';
+import { DocumentParser } from './documents';
 import type { SourceFile } from './files';
 import { shapeProblem } from './shape';
+import { notRendered } from './yaml';
 
 /** Helm's built-in objects. Other double braces are common in rendered manifests, for example in Prometheus rules. */
 const HELM_ACTION = /\{\{[^{}]{0,200}(?<![\w)])\.(Values|Release|Chart)\.|\{\{-? *include "/;
@@ -25,7 +26,7 @@ export interface Manifests {
 
 /** Parses files. A file in a folder that has no Kubernetes object, such as `values.yaml`, is skipped with a warning. */
 export function parseManifests(files: SourceFile[], warn: (line: string) => void): Manifests {
-  const [parser, origins] = [new DocumentParser(warn), new Map<KubeObject, Origin>()];
+  const [parser, origins] = [new DocumentParser(), new Map<KubeObject, Origin>()];
   for (const { path, content, inFolder, revision } of files) {
     const name = revision ? `${revision}:${path}` : path;
     const found = parser.parse(content, name).flatMap(({ value, line, itemLines }) => unpack(value, line, itemLines));

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../analysis/objects';
-import { constructName, grouped, isOfTeam, mainContainerOf } from '../../analysis/status';
+import { constructName, isOfTeam, mainContainerOf } from '../../analysis/status';
 import type { ProjectStage, Synthesis } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import { git, hasCommit } from './git';
@@ -33,7 +33,7 @@ export function imagesIn(manifests: KubeObject[]): Deploy['images'] {
 /** Returns the image that `IMAGE` had in a deploy, or else that of most of its apps. */
 export function mainImageOf({ variables, images }: Deploy): string | undefined {
   return variables?.IMAGE
-    ?? [...grouped(images, ([, image]) => image)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
+    ?? [...Map.groupBy(images, ([, image]) => image)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
 }
 
 /**

@@ -1,6 +1,5 @@
 import { SourceChart, hasMark, isSameChart, markOf, marksOn } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
-import { grouped } from '../../analysis/status';
 import { ObjectSet, idOf } from '../../analysis/updates';
 import type { Site } from './site';
 
@@ -17,7 +16,7 @@ export async function mark(site: Site, charts: SourceChart[], live: ObjectSet, t
       ...outdated.map((key) => `${key}-`),
     ].join(' ');
   };
-  for (const [changes, objects] of grouped(live.all, changesOf)) {
+  for (const [changes, objects] of Map.groupBy(live.all, changesOf)) {
     await site.writer.label(changes.split(' '), changes === '' ? [] : objects);
   }
   site.store.records = site.store.records.map((record) => {

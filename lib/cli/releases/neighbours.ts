@@ -1,6 +1,5 @@
 import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, managerOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { grouped } from '../../analysis/status';
 import { ObjectSet, idOf, listed } from '../../analysis/updates';
 import { unclearData } from '../cluster';
 import { InputError, Invocation } from '../terminal';
@@ -65,7 +64,7 @@ function foreignNamespaces(manifests: KubeObject[], { namespace }: Options): str
 
 function byOwner(objects: KubeObject[], inventory: Inventory): [owner: string, objects: KubeObject[]][] {
   const owners = new Owners(inventory);
-  return [...grouped(existing(objects, inventory), (object) => listed(owners.withFormer(object)))]
+  return [...Map.groupBy(existing(objects, inventory), (object) => listed(owners.withFormer(object)))]
     .filter(([owner]) => owner);
 }
 

@@ -1,6 +1,5 @@
 import { SecretUse, secretUses, stalePods } from '../../analysis/deploy';
 import { KubeObject, commandLine } from '../../analysis/objects';
-import { grouped } from '../../analysis/status';
 import { ObjectSet, idOf, listed, namespaceOf } from '../../analysis/updates';
 import { InputError, forTerminal } from '../terminal';
 import type { Site } from './site';
@@ -9,7 +8,7 @@ const nameOf = ({ metadata }: KubeObject): string => metadata.name;
 
 /** Returns the lines that name the pods which are older than a Secret outside of the manifests, and their restart. */
 export async function secretNotice({ manifests, writer, kubectl }: Site, live: ObjectSet): Promise<string[]> {
-  const bySecret = [...grouped(secretUses(manifests, live), ({ secret }) => idOf(secret)).values()];
+  const bySecret = [...Map.groupBy(secretUses(manifests, live), ({ secret }) => idOf(secret)).values()];
   const named = bySecret.map(([{ secret }]) => secret);
   const found = await writer.send(['get', '--ignore-not-found'], named, { harmless: /\(Forbidden\)/ })
     .catch((error) => error instanceof InputError ? [] : Promise.reject(error));

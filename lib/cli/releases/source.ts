@@ -2,7 +2,6 @@ import { existsSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
 import { OBJECT_FILE, Source, repositoryOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { grouped } from '../../analysis/status';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
 import { ClusterReader, resourceOf } from '../cluster';
 import { Manifests, readManifests } from '../manifests';
@@ -88,7 +87,7 @@ export function placedIn(cluster: ClusterReader, definitions: Definition[], name
     const metadata = { ...object.metadata, namespace: undefined };
     return { ...origin, object: isClusterWide ? { ...object, metadata } : inNamespace(object, namespace) };
   });
-  const byObject = [...grouped(placed, ({ object }) => idOf(object)).values()];
+  const byObject = [...Map.groupBy(placed, ({ object }) => idOf(object)).values()];
   return {
     namespace,
     repository: repositoryOf(definitions[0].root, definitions[0].account),

@@ -1,3 +1,5 @@
+import timers from 'timers/promises';
+
 /** Returns a value when it holds. An error, undefined, null and false count as "not yet". */
 export type Condition<T> = () => Promise<T | undefined | null | false>;
 
@@ -7,17 +9,7 @@ export class Waiting {
 
   public async sleep(seconds: number): Promise<void> {
     const { signal } = this;
-    signal?.throwIfAborted();
-    await new Promise<void>((resolve) => {
-      const wake = () => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', wake);
-        resolve();
-      };
-      const timer = setTimeout(wake, seconds * 1000);
-      signal?.addEventListener('abort', wake);
-    });
-    signal?.throwIfAborted();
+    await timers.setTimeout(seconds * 1000, undefined, { signal }).catch(() => signal!.throwIfAborted());
   }
 
   /** Polls until the condition returns a value, and returns it. The error of a timeout has the last error of the condition. */

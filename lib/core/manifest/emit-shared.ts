@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
-import { Check, Slot, ensureEntry, quote } from '..';
+import { Check, Slot, quote } from '..';
 import { ConditionalScope } from './conditional-scope';
 import { EmittedKind, Fields, emit } from './emit';
 import { isClusterWide } from './manifest-check';
@@ -55,7 +55,7 @@ export function emitShared<P>(scope: Construct, shared: SharedObject<P>): void {
 function copiesOf<P>(scope: Construct, { kind: { GVK }, name }: SharedObject<P>): Copy[] {
   const all = SHARED.ensure(App.of(scope), () => new Map());
   const key = `${GVK.kind}/${isClusterWide(GVK) ? '' : Chart.of(scope).namespace ?? ''}/${name}`;
-  return ensureEntry(all, key, () => []);
+  return all.getOrInsertComputed(key, () => []);
 }
 
 /** Whether neither a construct nor any of its scopes was removed from the tree. */

@@ -16,5 +16,4 @@ export * from './prop-hint';
 export * from './pruning';
 export * from './validation';
 export * from './yaml';
-export * from './yaml-writer';
 export * from './warning-review';

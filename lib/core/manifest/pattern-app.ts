@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'fs';
 import { dirname, join } from 'path';
+import { types } from 'util';
 import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
 import type { AppProps } from 'cdk8s';
 import type { IConstruct } from 'constructs';
@@ -7,12 +8,12 @@ import { Slot, explainCopyOfConstructs, quote, withOrigins } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { throwErrors } from './validation';
-import { YamlWriter, hasYamlType } from './yaml-writer';
+import { toYaml } from './yaml';
 
 const PATTERN_APP = new Slot<true>('app');
 
 /**
- * An `App` that writes YAML which all parsers read in the same way, in a fraction of the time. The objects, their order and their files are those
+ * An `App` that writes YAML which all parsers read in the same way. The objects, their order and their files are those
  * of an `App`. With a file for each resource, objects of the same kind and name have their namespace in the file name, so none overwrites another.
  *
  * cdk8s writes YAML 1.1, which kubectl reads differently in some cases: it takes the string `0o644` in an annotation for the number 420. With a
@@ -79,43 +80,29 @@ function pathsOf(charts: RenderedChart[]): { [name: string]: { path: string } } 
 }
 
 function textOf(manifests: any[], escape = (document: string) => document): string {
-  const writer = new YamlWriter();
-  return manifests.map((manifest) => escape(written(writer, manifest))).join('---\n');
+  return manifests.map((manifest) => escape(toYaml(writable(manifest)))).join('---\n');
 }
 
-const UNPAIRED_SURROGATE = /\p{Cs}/u;
-
-/** The start of an escaped surrogate in YAML. */
-const ESCAPED = '\\uD';
-
-/** Returns the YAML of one object. Rejects values that can't be written, also in objects of the user. */
-function written(writer: YamlWriter, document: any): string {
-  let text: string;
-  try {
-    text = writer.write(document);
-  } catch (error) {
-    checkWritable(document);
-    throw error;
-  }
-  if (text.includes(ESCAPED)) {
-    checkWritable(document);
-  }
-  return text;
-}
-
-function checkWritable(document: any, value: unknown = document, path = ''): void {
+/** Returns a value as plain JSON, in which `undefined` is `null`, as in cdk8s. Rejects what can't be written. */
+function writable(document: any, given: any = document, path = ''): unknown {
+  const value = (typeof given?.toJSON === 'function' ? given.toJSON() : given) ?? null;
   const reject = (what: string, hint: string): never => {
     throw new Error(`[${document.metadata?.name ?? ''}] the ${document.kind} contains ${what}, `
       + `got ${quote(value)} at ${path}: ${hint}`);
   };
-  if (typeof value === 'string' && UNPAIRED_SURROGATE.test(value)) {
-    reject('an unpaired surrogate, which UTF-8 cannot encode', 'leave it out');
-  } else if (!hasYamlType(value)) {
-    reject('a value that JSON has no type for', 'use a string, a number, a boolean, a list or a plain object');
-  } else if (typeof value === 'object' && value !== null) {
-    for (const [key, item] of Object.entries(value)) {
-      checkWritable(document, key, path || '/');
-      checkWritable(document, item ?? null, `${path}/${key}`);
-    }
+  if (typeof value === 'string') {
+    return value.isWellFormed() ? value : reject('an unpaired surrogate, which UTF-8 cannot encode', 'leave it out');
   }
+  if (value === 0 || (typeof value === 'bigint' && Number.isSafeInteger(Number(value)))) {
+    return Number(value) || 0;
+  }
+  if (['function', 'symbol', 'bigint'].includes(typeof value) || types.isMap(value) || types.isSet(value)) {
+    reject('a value that JSON has no type for', 'use a string, a number, a boolean, a list or a plain object');
+  }
+  if (typeof value !== 'object' || value === null) {
+    return value;
+  }
+  const inner = (item: unknown, key: string | number): unknown => writable(document, item ?? null, `${path}/${key}`);
+  return Array.isArray(value) ? Array.from(value, inner) : Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [writable(document, key, path || '/'), inner(item, key)]));
 }

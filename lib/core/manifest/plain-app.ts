@@ -1,7 +1,7 @@
 import { App, Chart, YamlOutputType } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { ensureEntry, rejectNow } from '..';
+import { rejectNow } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { PatternApp } from './pattern-app';
 
@@ -17,7 +17,7 @@ export function checkSharedFiles(root: IConstruct, objects: ApiObject[]): void {
   const files = new Map<string, ApiObject>();
   for (const object of objects) {
     const { kind, name, apiGroup, metadata } = object;
-    const first = ensureEntry(files, `${hasFolders ? Chart.of(object).node.path : ''}/${kind}.${name}`, () => object);
+    const first = files.getOrInsertComputed(`${hasFolders ? Chart.of(object).node.path : ''}/${kind}.${name}`, () => object);
     // two definitions of one object are an error
     if (first.metadata.namespace !== metadata.namespace || first.apiGroup !== apiGroup) {
       rejectNow(object,

@@ -1,5 +1,5 @@
 import { AUTHORITY_FOLDER, Durability, GENERATED_FOLDER, Parameters, ServerTls } from '..';
-import { writeYaml } from '../../core/manifest';
+import { toYaml } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
 import { loggingParameters } from './logging';
 import { LOST_CLIENT_PARAMETERS } from './lost-clients';
@@ -162,7 +162,7 @@ function sharedParameters({ derived, declared }: PatroniConfigOptions): Paramete
 export const RESERVED_CONNECTIONS = { reserved_connections: '3', superuser_reserved_connections: '6' };
 
 /** Through JSON, which leaves out the fields that are `undefined`. */
-const yaml = (content: object): string => writeYaml(JSON.parse(JSON.stringify(content)));
+const yaml = (content: object): string => toYaml(JSON.parse(JSON.stringify(content)));
 
 /**
  * Returns the settings whose change restarts the members. Those that depend on the number of members are changed without a restart.

@@ -2,7 +2,7 @@ import { ApiObject, Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { podTemplateOf } from '../../analysis/objects';
 import { DECLARED_SECRETS, componentOf, targetsOfPod } from '../../analysis/updates';
-import { Slot, ensureEntry } from '../../core';
+import { Slot } from '../../core';
 import { alsoAnnotateLate } from '../../core/manifest';
 
 /** By `namespace/name`. */
@@ -22,7 +22,7 @@ export function declareExisting(scope: Construct, name: string, keys: string[]):
     alsoAnnotateLate(scope, (object, manifest) => annotationOf(object, manifest, all));
     return all;
   });
-  const declared = ensureEntry(secrets, `${Chart.of(scope).namespace ?? ''}/${name}`, () => new Set<string>());
+  const declared = secrets.getOrInsertComputed(`${Chart.of(scope).namespace ?? ''}/${name}`, () => new Set<string>());
   keys.forEach((key) => declared.add(key));
   SECRET_LISTENER.get(scope.node.root)?.(scope, name);
 }
@@ -36,7 +36,7 @@ function annotationOf(object: ApiObject, manifest: any, secrets: Secrets): { [ke
     const isNeeded = type === 'Secret' && read !== undefined && (!optional || (isBackup && part !== undefined));
     const declared = isNeeded && secrets.get(`${object.chart.namespace ?? ''}/${name}`);
     for (const key of !declared ? [] : part === undefined ? declared : [part.replace('key ', '')]) {
-      ensureEntry(needed, name, () => new Set<string>()).add(key);
+      needed.getOrInsertComputed(name, () => new Set<string>()).add(key);
     }
   }
   const entries = [...needed.keys()].sort().map((name) => [name, [...needed.get(name)!].sort()]);

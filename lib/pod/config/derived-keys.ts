@@ -1,6 +1,6 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Slot, ensureEntry, tidy } from '../../core';
+import { Slot, tidy } from '../../core';
 import { changeLate } from '../../core/manifest';
 
 /** Go templates by the key that External Secrets renders them to. */
@@ -17,7 +17,7 @@ export function derivedKeysOf(scope: Construct, secret: string): DerivedKeys | u
 
 /** Puts them into the template of an ExternalSecret. @see https://external-secrets.io/latest/guides/templating/ */
 export function acceptDerivedKeys(object: ApiObject): void {
-  const keys = ensureEntry(KEYS.ensure(object.node.root, () => new Map()), idOf(object, object.name), () => new Map());
+  const keys = KEYS.ensure(object.node.root, () => new Map()).getOrInsertComputed(idOf(object, object.name), () => new Map());
   changeLate(object, ({ spec: { target } }) => {
     if (keys.size > 0) {
       const data = { ...Object.fromEntries(keys), ...target.template?.data };

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'fs';
-import { ensureEntry, rememberPrograms, setOwn } from '../../core';
+import { rememberPrograms, setOwn } from '../../core';
 import type { Files } from './files';
 import { COMPILED_FOLDER, PYTHON_PACKAGE, ProgramFolder, compileFolder, dotted } from './program-folder';
 
@@ -87,7 +87,7 @@ function folderOf(subpackage: string): ProgramFolder {
 }
 
 function read(folder: string): ProgramFolder {
-  return ensureEntry(READ_FOLDERS, folder, () => {
+  return READ_FOLDERS.getOrInsertComputed(folder, () => {
     if (!existsSync(folder)) {
       throw new Error(`the programs in ${folder} are missing: install the package again, and don't bundle it`);
     }

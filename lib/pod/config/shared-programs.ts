@@ -4,7 +4,7 @@ import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Defaults, digest, ensureEntry, isLabelValue, pickBy } from '../../core';
+import { Defaults, digest, isLabelValue, pickBy } from '../../core';
 import { ConditionalScope, FLUX_SUBSTITUTE, isInTree } from '../../core/manifest';
 import { Files, emitVersionedFiles, isSameFiles, referenceTo } from './files';
 import { filesOfSubpackage, subpackageOf } from './program-source';
@@ -21,7 +21,7 @@ const FIRST_WAVE = { 'argocd.argoproj.io/sync-wave': '-1000' };
 export function programSources(scope: Construct, product: string, process: string, programs: Files): k8s.VolumeProjection[] {
   const mounted = new Map<string, string[]>();
   for (const file of Object.keys(programs).sort()) {
-    ensureEntry(mounted, subpackageOf(file), () => []).push(file);
+    mounted.getOrInsertComputed(subpackageOf(file), () => []).push(file);
   }
   return [...mounted.keys()].sort().map((subpackage) => {
     const keys = mounted.get(subpackage)!;

@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check, Slot, ensureEntry, warn } from '../../core';
+import { Check, Slot, warn } from '../../core';
 
 /** The chart whose file has a StorageClass. A cluster-wide object can be in only one: Helm and Flux reject copies. */
 interface Holder {
@@ -13,7 +13,7 @@ const HOLDERS = new Slot<Map<string, Holder>>('class-holders');
 
 function holderOf(scope: Construct, name: string, isChosen: boolean): Holder {
   const holders = HOLDERS.ensure(scope.node.root, () => new Map());
-  return ensureEntry(holders, name, () => ({ chart: Chart.of(scope), isChosen }));
+  return holders.getOrInsertComputed(name, () => ({ chart: Chart.of(scope), isChosen }));
 }
 
 /** Makes the chart of a construct the holder of a class that has none yet. */

@@ -36,7 +36,7 @@ function fileOf({ items }: any, key: string): string | undefined {
 
 /** Whether a string has a host, a path or another name as a whole word. */
 export function mentions(text: string, name: string): boolean {
-  return new RegExp(`(?<![\\w.-])${name.replace(/[^\w]/g, '\\$&')}(?![\\w-]|\\.\\w|://)`).test(text);
+  return new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(?![\\w-]|\\.\\w|://)`).test(text);
 }
 
 /** A volume in a container. */

@@ -1,7 +1,6 @@
 import { existsSync } from 'fs';
 import { basename, dirname, join, relative, resolve } from 'path';
 import { KubeObject, commandLine, podTemplateOf } from '../../../analysis/objects';
-import { grouped } from '../../../analysis/status';
 import { Manifests, readManifests } from '../../manifests';
 import { InputError, Invocation } from '../../terminal';
 import { Synthesis, SynthesisError, Variables, synthesize, variablesIn } from './synthesis';
@@ -126,5 +125,5 @@ export function stagesIn(manifests: Manifests[], targets?: Targets): string[] {
 export function mainNamespaceOf(objects: KubeObject[]): string | undefined {
   const workloads = objects.filter(podTemplateOf);
   const namespaces = (workloads.length > 0 ? workloads : objects).map(({ metadata }) => metadata.namespace);
-  return [...grouped(namespaces.sort(), String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+  return [...Map.groupBy(namespaces.sort(), String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }

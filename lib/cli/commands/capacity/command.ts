@@ -11,8 +11,8 @@ export const command = topologyCommand({
   'prices': { value: 'FILE', description: 'A price table in YAML or JSON, with unit, cpu, memory, storage, storageClasses and loadBalancer' },
   'node-cpu': { value: 'QUANTITY', description: 'The allocatable CPU of a node, such as 3900m' },
   'node-memory': { value: 'QUANTITY', description: 'The allocatable memory of a node, such as 14Gi' },
-}, (topology, { options, warn }) => {
-  const prices = options.prices === undefined ? undefined : readPrices(options.prices, warn);
+}, (topology, { options }) => {
+  const prices = options.prices === undefined ? undefined : readPrices(options.prices);
   const capacity = capacityOf(topology, prices);
   if (options.format === 'json') {
     return JSON.stringify({ unit: prices?.unit, ...capacity }, (key, value) => key === 'cost' ? prices && Number(value.toFixed(6)) : value, 2);
@@ -20,7 +20,7 @@ export const command = topologyCommand({
   return capacityTables(capacity, topology.cluster, prices?.unit).map(options.format === 'markdown' ? markdownTable : textTable).join('\n\n');
 });
 
-function readPrices(file: string, warn: (line: string) => void): Prices {
+function readPrices(file: string): Prices {
   let content: Buffer;
   try {
     checkSize(file, statSync(file).size);
@@ -28,6 +28,6 @@ function readPrices(file: string, warn: (line: string) => void): Prices {
   } catch (error: any) {
     throw error instanceof InputError ? error : new InputError(`can't read the price table ${file} (${error.code}): check --prices`);
   }
-  const documents = new DocumentParser(warn).parse(content, file);
+  const documents = new DocumentParser().parse(content, file);
   return pricesFrom(documents.length === 1 ? documents[0].value : undefined, file);
 }

@@ -1,4 +1,3 @@
-import { grouped } from '../../../analysis/status';
 import { forTerminal, sizeText, textTable } from '../../terminal';
 import { Context, Finding, duration, shortened } from './findings';
 import type { Inspector, Results } from './inspector';
@@ -61,7 +60,7 @@ export function reportOf(inspector: Inspector, inspection: Inspection, findings:
 
 function connectionsOf({ connections = [], limit: [limit] = [] }: Results, { clientAt }: Context): string {
   const sum = (rows: { count: number }[]): number => rows.reduce((total, { count }) => total + count, 0);
-  const clients = [...grouped(connections, ({ address }) => clientAt(address))]
+  const clients = [...Map.groupBy(connections, ({ address }) => clientAt(address))]
     .map(([client, rows]) => ({ client, count: sum(rows) })).sort((a, b) => b.count - a.count);
   const most = clients.slice(0, MAX_CLIENTS).map(({ client, count }) => `, ${client} ${count}`).join('');
   return `Connections: ${sum(connections)} of ${limit?.connections ?? '?'}${most.replace(/^,/, ':')}`;

@@ -1,3 +1,4 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { isMap } from '../../../analysis/objects';
 import { InputError } from '../../terminal';
 import { parseDotenv } from './dotenv';
@@ -65,9 +66,8 @@ function requireOneValueEach(json: string): void {
 
 /** Windows PowerShell redirects to UTF-16. The decoder drops a byte order mark. */
 function decoded(bytes: Buffer): string {
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
     throw new InputError('the file must be in UTF-8: save it so, or pipe each value into secrets set KEY');
   }

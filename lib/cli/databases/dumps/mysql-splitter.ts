@@ -76,7 +76,7 @@ export class MysqlSplitter {
     const [gap, command] = [match(GAP), match(DELIMITER)];
     if (command) {
       this.delimiter = command[1].replace(/^(['"`])(.+)\1$/, '$2');
-      this.token = new RegExp(`${this.delimiter.replace(/\W/g, '\\$&')}|${OPENING}`, 'g');
+      this.token = new RegExp(`${RegExp.escape(this.delimiter)}|${OPENING}`, 'g');
       return { kind: 'command', text: command[0] };
     }
     return gap ? { kind: 'gap', text: gap[0] } : undefined;

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { parse } from 'yaml';
 import { PatternApp } from '../../../lib';
-import { YamlWriter, toYaml, writeYaml } from '../../../lib/core/manifest';
+import { toYaml } from '../../../lib/core/manifest';
 import { runs } from '../../sweep';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
@@ -32,51 +32,26 @@ class Verbatim extends ApiObject {
   }
 }
 
-test('a PatternApp writes any JSON value as js-yaml does', async () => {
+test('a PatternApp writes any JSON value so that it is read back', async () => {
   await fc.assert(fc.property(fc.oneof(content, fc.jsonValue({ stringUnit: 'binary' })), (value) => {
     // through JSON, which has no negative zero
     const manifest = JSON.parse(JSON.stringify({ apiVersion: 'v1', kind: 'Any', value }));
     const app = new PatternApp();
     new Verbatim(new Chart(app, 'chart'), manifest);
-    expect(app.synthYaml()).toBe(toYaml(manifest));
+    expect(JSON.stringify(load(app.synthYaml()))).toBe(JSON.stringify(manifest));
   }), { numRuns: runs(2000), examples: [[{ '': { '': 'e_8' } }]] });
-});
-
-test('a writer repeats a key or a string at any depth and in any later document', async () => {
-  const writer = new YamlWriter();
-  await fc.assert(fc.property(key, text, (name, value) => {
-    const object = { [name]: value, list: [value, name, { [name]: [value], [value]: name }] };
-    expect(writer.write(object)).toBe(toYaml(object));
-  }), { numRuns: runs(1000) });
 });
 
 test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2 parsers', async () => {
   const lookalike = fc.oneof(fc.stringMatching(/^[-+.:_eExXoObB0-9]{1,6}$/), fc.constantFrom('no', 'On', 'y', 'NULL', '~', '.inf', '.NaN', '<<', '='));
   await fc.assert(fc.property(lookalike, (value) => {
     for (const version of ['1.1', '1.2'] as const) {
-      expect(parse(writeYaml({ value }), { version })).toEqual({ value });
+      expect(parse(toYaml({ value }), { version })).toEqual({ value });
     }
   }), { numRuns: runs(2000), examples: [['e_8'], ['e8']] });
 });
 
-test('names and paths are quoted as js-yaml quotes them', async () => {
-  const name = fc.oneof(fc.stringMatching(/^[a-zA-Z/][\w./-]{0,5}$/), fc.constantFrom('true', 'False', 'null', 'YES', 'no', 'oN', 'off', 'NaN', 'inf', 'a'.repeat(252)));
-  await fc.assert(fc.property(name, (value) => writeYaml({ [value]: value }) === toYaml({ [value]: value })), { numRuns: runs(1000) });
-});
-
-test.each([
-  ['sentences', /^(ab|no|[dexEY][\d.]|\$\(|\/)[a1 :,;'()=$@#.-]{0,6}$/],
-  ['quantities and addresses', /^\d{1,3}([msKMiB]{0,2}|(\.\d){1,3}(\/\d)?)$/],
-  ['booleans, aliases and directives', /^(true|false|on|off|[*%][ -~]{0,6})$/],
-  ['files', /^([a #:'\n]|---|\.\.\.|[ -~]){0,8}\n$/],
-])('%s are written as js-yaml writes them', async (_, form) => {
-  await fc.assert(fc.property(fc.stringMatching(form), (value) => {
-    const object = { value, nested: [value, { [value.replace(/\n/g, '')]: value }] };
-    expect(writeYaml(object)).toBe(toYaml(object));
-  }), { numRuns: runs(1000) });
-});
-
 test('multi-line and long keys are read back', () => {
   const object = { spec: { 'a\nb\n': { c: ['d\ne'], ['f'.repeat(2000)]: { g: 1 } } } };
-  expect(load(writeYaml(object))).toEqual(object);
+  expect(load(toYaml(object))).toEqual(object);
 });

@@ -6,7 +6,7 @@ module.exports = {
   maxWorkers: 2,
   // a worker without open handles can take longer than the default of 500 ms to free the heap of its test files
   workerGracefulExitTimeout: 10_000,
-  setupFilesAfterEnv: ['<rootDir>/test/jest/no-output.ts'],
+  setupFilesAfterEnv: ['<rootDir>/test/jest/no-output.ts', '<rootDir>/test/jest/no-proxy.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/test/e2e/'],
   // the packages that `.ci/run` makes have package files of their own
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],

@@ -39,11 +39,16 @@ class Namespace {
       this.objects = this.objects.filter((object) => !isOfKinds(object) || !selects({ matchExpressions }, object.metadata.labels));
       return '';
     }
-    if (kinds === 'pod') {
+    if (verb === 'logs') {
+      return this.log;
+    }
+    const [wanted] = input ? JSON.parse(input).items : [];
+    if (wanted?.kind === 'Pod') {
       this.onPoll();
       return JSON.stringify({ status: this.status });
     }
-    return verb === 'logs' ? this.log : this.objects.find((object) => isOfKinds(object) && object.metadata.name === name)?.metadata.name ?? '';
+    const items = this.objects.filter(({ kind, metadata }) => kind === wanted?.kind && metadata.name === wanted.metadata.name);
+    return JSON.stringify({ items });
   }
 }
 

@@ -16,7 +16,8 @@ function twoRuns() {
     }
     return server.secret ? [server.secret] : [];
   };
-  const [first, second] = [1, 2].map(() => new RecordStore({ send }, ['shop'], () => server.now));
+  const cluster = { find: () => send(['get'], []), findPermitted: jest.fn() };
+  const [first, second] = [1, 2].map(() => new RecordStore(cluster, { send }, ['shop'], () => server.now));
   return { server, first, second };
 }
 

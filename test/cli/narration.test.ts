@@ -25,13 +25,13 @@ async function follow(lines: [second: number, text: string][], cuts: number[], f
   const whole = lines.map(([second, text]) => `2030-01-01T00:00:0${second}.123456789Z ${text}`).join('\n');
   const printed: string[] = [];
   let written = '';
-  const run = async (args: string[]): Promise<string> => {
+  const read = async (_: string, __: string, { sinceTime }: { sinceTime?: string }): Promise<string> => {
     if (written.length === fails) throw new InputError('kubectl logs failed');
-    const since = args.find((word) => word.startsWith('--since-time='))?.slice(13, -1) ?? '';
+    const since = sinceTime?.slice(0, -1) ?? '';
     return written.split('\n').filter((line) => line === '' || line >= since).join('\n');
   };
   const narrator = new Narrator({ print: (line) => printed.push(line), warn: jest.fn() });
-  const log = new MigrationLog({ run }, narrator, new ObjectSet([]));
+  const log = new MigrationLog({ log: read }, narrator, new ObjectSet([]));
   for (const cut of cuts) {
     written = whole.slice(0, cut);
     await log.show([podIn({ running: {} })]);

@@ -16,9 +16,10 @@ async function status(snapshot: any, args: string[] = [], errors = '') {
   const folder = folderWith({
     'kubectl': '#!/bin/sh\ncd "$(dirname "$0")"\n[ "$1" != --context=a ] || shift\n'
       + 'echo "$@" >> calls\ncat "$1"\n[ "$1" != get ] || { cat errors >&2; [ ! -s errors ]; }\n',
-    'api-resources': 'pods po v1 true Pod\nsecrets v1 true Secret\nconfigmaps cm v1 true ConfigMap\n',
+    'api-resources': 'pods po v1 true Pod\nsecrets v1 true Secret\nconfigmaps cm v1 true ConfigMap\n'
+      + 'pods metrics.k8s.io/v1beta1 true PodMetrics\n',
     'config': { contexts: [{ name: 'a', context: { namespace: snapshot.namespaces[0] } }] },
-    'get': snapshot.live, 'logs': Object.values(snapshot.logs).join(''), errors,
+    'get': { items: snapshot.live }, 'logs': Object.values(snapshot.logs).join(''), errors,
     'dist.json': [...snapshot.declared, { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } }],
   });
   chmodSync(join(folder, 'kubectl'), 0o755);

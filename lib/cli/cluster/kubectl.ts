@@ -5,6 +5,7 @@ import { constants } from 'os';
 import { listed } from '../../analysis/updates';
 import { RunOptions, SIGNALS, run } from '../system';
 import { CommandOption, InputError } from '../terminal';
+import { ApiProxy } from './api/proxy';
 import { messagesIn } from './kubectl-messages';
 import { withoutPreferences } from './kuberc';
 
@@ -33,6 +34,7 @@ export class Kubectl {
   private readonly program = process.env.KUBECTL || 'kubectl';
   private readonly env = withoutPreferences();
   private readonly shown = new Set<string>();
+  private readonly proxies = new Map<string | undefined, ApiProxy>();
 
   constructor(private options: { readonly [name: string]: any }, private readonly warn: (line: string) => void) {}
 
@@ -61,11 +63,7 @@ export class Kubectl {
   public async attempt(args: string[], { harmless: _, showsWarnings, ...options }: CallOptions = {}): Promise<{ stdout: string; errors: string[] }> {
     const show = (text: string, hasFailed = false): string[] => {
       const { errors, warnings, others } = messagesIn(text, hasFailed);
-      const lines = ['exec', 'logs'].includes(verbOf(args)) ? [] : [...others, ...showsWarnings ? warnings : []];
-      for (const line of lines.filter((one) => !this.shown.has(one))) {
-        this.shown.add(line);
-        this.warn(line);
-      }
+      this.show(['exec', 'logs'].includes(verbOf(args)) ? [] : [...others, ...showsWarnings ? warnings : []]);
       return errors;
     };
     const { code, stdout, stderr } = await run(this.program, [...this.flags, ...args], { ...options, env: this.env, onPause: show })
@@ -74,6 +72,13 @@ export class Kubectl {
     // a process that was killed has written no error
     const errors = show(stderr, code > 0);
     return { stdout, errors: code !== 0 && errors.length === 0 ? ['no response'] : errors };
+  }
+
+  /** Returns the proxy of the pinned context, which starts at the first call. */
+  public proxy(): ApiProxy {
+    const onMessage = (text: string): void => this.show(messagesIn(text, false).others);
+    return this.proxies.getOrInsertComputed(this.context, () =>
+      new ApiProxy({ command: [this.program, ...this.flags], env: this.env, onMessage }));
   }
 
   /** Runs kubectl with the streams of this process, and returns its exit code. */
@@ -123,6 +128,13 @@ export class Kubectl {
   /** Pins a context that the caller has chosen. That of a pod has no name. */
   public use(context: string | undefined): void {
     this.options = { ...this.options, context };
+  }
+
+  private show(lines: string[]): void {
+    for (const line of lines.filter((one) => !this.shown.has(one))) {
+      this.shown.add(line);
+      this.warn(line);
+    }
   }
 
   /** Returns nothing if there is no context. */

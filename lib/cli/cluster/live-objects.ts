@@ -2,7 +2,6 @@ import { KubeObject, displayName, typeOf } from '../../analysis/objects';
 import {
   ObjectSet, hasUpgradeRecord, idOf, inNamespace, isControllerConfig, isVersioned, listed, namespaceOf, wasApplied,
 } from '../../analysis/updates';
-import { InputError } from '../terminal';
 import type { ClusterReader } from './reader';
 
 /** The resources whose removal has a rule, and those that rules read as context. */
@@ -30,10 +29,10 @@ export async function liveObjects(
   const placed = manifests.map((object) => inNamespace(object, scope.namespace));
   const namespaces = new Set<string>(placed.length > 0 ? placed.flatMap(({ metadata }) => metadata.namespace ?? []) : [scope.namespace]);
   const declared = new Set(placed.map(idOf));
-  const list = async (selector?: string) => (await inTurn(namespaces, (namespace) =>
-    listPermitted(cluster, RELATED, { ...scope, namespace, selector })))
+  const list = async (selector?: string) => (await Promise.all([...namespaces].map((namespace) =>
+    listPermitted(cluster, { ...scope, namespace, selector })))).flat()
     .filter((object) => !declared.has(idOf(object)) && (!isVersioned(object) || isControllerConfig(object)));
-  const [found, rest] = [await cluster.find(manifests, scope.namespace), await list()];
+  const [found, rest] = await Promise.all([cluster.find(manifests, scope.namespace), list()]);
   const removed = (scope.selector ? await list(scope.selector) : ofSameApplication(rest, placed, found))
     .filter((object) => object.metadata.namespace && wasApplied(object) && !isVersioned(object));
   const ids = new Set([...found, ...removed].map(idOf));
@@ -47,30 +46,13 @@ export function isContext(object: KubeObject): boolean {
   return isControllerConfig(object) || hasUpgradeRecord(object) || !['ConfigMap', 'Secret'].includes(object.kind);
 }
 
-async function inTurn(names: Iterable<string>, list: (name: string) => Promise<KubeObject[]>): Promise<KubeObject[]> {
-  const lists: KubeObject[][] = [];
-  for (const name of names) {
-    lists.push(await list(name));
+async function listPermitted(cluster: ClusterReader, { namespace, selector, warn }: Scope): Promise<KubeObject[]> {
+  const { objects, refusals } = await cluster.listPermitted(RELATED, { namespace, labelSelector: selector });
+  // the administrator of a namespace can't remove objects of the cluster either
+  for (const resource of refusals.map((one) => cluster.resourceRefusedBy(one)).filter((one) => !cluster.isClusterWide(one))) {
+    warn(`warning: listing ${resource} in ${namespace} is forbidden, so only those in the manifests are compared`);
   }
-  return lists.flat();
-}
-
-async function listPermitted(cluster: ClusterReader, resources: string[], scope: Scope): Promise<KubeObject[]> {
-  try {
-    return await cluster.list(resources, scope.namespace, scope.selector);
-  } catch (error) {
-    if (!(error instanceof InputError && error.message.includes('(Forbidden)'))) {
-      throw error;
-    }
-    if (resources.length > 1) {
-      return inTurn(resources, (resource) => listPermitted(cluster, [resource], scope));
-    }
-    // the administrator of a namespace can't remove objects of the cluster either
-    if (!cluster.isClusterWide(resources[0])) {
-      scope.warn(`warning: listing ${resources[0]} in ${scope.namespace} is forbidden, so only those in the manifests are compared`);
-    }
-    return [];
-  }
+  return objects;
 }
 
 /** A cluster doesn't record which manifests an object is from. The evidence is the Helm release, a label, or the selector of a Service. */

@@ -1,93 +1,135 @@
-import { KubeObject, groupOf } from '../../analysis/objects';
+import { text } from 'stream/consumers';
+import { KubeObject, containersOf, groupOf } from '../../analysis/objects';
+import { listed } from '../../analysis/updates';
+import { InputError } from '../terminal';
+import { KubectlReads } from './api/kubectl-reads';
+import { ProxyReads } from './api/proxy-reads';
+import { Answer, ApiResource, ListOptions, PodLogOptions, Reads, resourcesIn } from './api/reads';
 import type { Kubectl } from './kubectl';
 
-/** The first call of a command may include a login in a browser. */
-const LOGIN_SECONDS = 600;
-/** kubectl lists the other resources if an aggregated API, such as that of metrics-server, is down. */
-const PARTIAL_DISCOVERY = /unable to retrieve the complete list of server APIs/;
+export type { PodLogOptions };
 
-/** The resources that commands read without discovery, as `kubectl api-resources` prints them. */
-const BUILT_IN = `configmaps v1 true ConfigMap
+/** The resources that commands read without discovery. */
+const BUILT_IN = resourcesIn(`configmaps v1 true ConfigMap
+events v1 true Event
+namespaces v1 false Namespace
 pods v1 true Pod
+secrets v1 true Secret
+serviceaccounts v1 true ServiceAccount
 deployments apps/v1 true Deployment
 statefulsets apps/v1 true StatefulSet
 cronjobs batch/v1 true CronJob
-jobs batch/v1 true Job`;
-/** The options of a call that may be the first of its command. */
-export const FIRST_CALL = { seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+jobs batch/v1 true Job`);
+const LOG_SECONDS = 20;
 
 /** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
-export function resourceOf(object: KubeObject): string {
-  return [object.kind, groupOf(object)].filter(Boolean).join('.');
+export function resourceOf({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
+  return [kind, groupOf({ apiVersion, kind, metadata: {} })].filter(Boolean).join('.');
 }
 
-/** Reads objects from a cluster. It never writes. */
+/** Reads objects and logs from the pinned context. It never writes. */
 export class ClusterReader {
   /** Reads which resources the cluster has. */
   public static async open(kubectl: Kubectl): Promise<ClusterReader> {
-    const options = { ...FIRST_CALL, harmless: PARTIAL_DISCOVERY };
-    return new ClusterReader(kubectl, await kubectl.run(['api-resources', '--no-headers'], options));
+    const reads = await readsOf(kubectl);
+    return new ClusterReader(reads, await reads.resources());
   }
 
-  /** Returns a reader that knows only workloads, pods and ConfigMaps. Its lists may log in. */
-  public static ofBuiltIn(kubectl: Kubectl): ClusterReader {
-    return new ClusterReader(kubectl, BUILT_IN, false);
+  /** Returns a reader that knows only the most common resources, and discovers the others when it needs them. */
+  public static async ofBuiltIn(kubectl: Kubectl): Promise<ClusterReader> {
+    return new ClusterReader(await readsOf(kubectl), BUILT_IN);
   }
 
-  /** The plural of each resource of the cluster, with its group. */
-  private readonly plurals: Map<string, string>;
-  private readonly clusterWide = new Set<string>();
+  private readonly resources: Map<string, ApiResource>;
 
-  private constructor(private readonly kubectl: Kubectl, resources: string, private readonly isDiscovered = true) {
-    const rows = resources.trim().split('\n').map((row) => row.trim().split(/\s+/));
-    this.plurals = new Map(rows.map((row) => {
-      const [apiVersion, namespaced, kind] = row.slice(-3);
-      if (namespaced === 'false') {
-        this.clusterWide.add(resourceOf({ apiVersion, kind, metadata: {} }));
-      }
-      return [resourceOf({ apiVersion, kind, metadata: {} }), resourceOf({ apiVersion, kind: row[0], metadata: {} })];
-    }));
+  private constructor(private readonly reads: Reads, private readonly known: ApiResource[]) {
+    this.resources = new Map(known.map((resource) => [resourceOf(resource), resource]));
   }
 
-  /** Returns the resource that messages of the API server call by its plural, such as `deployments.apps`. */
-  public resourceCalled(plural: string): string | undefined {
-    return [...this.plurals].find(([, one]) => one === plural)?.[0];
+  /** Returns the resource whose list the API server has refused. Its message has a plural such as `deployments.apps`. */
+  public resourceRefusedBy(refusal: string): string {
+    const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(refusal) ?? [];
+    const found = this.known.find((one) => resourceOf({ ...one, kind: one.plural }) === plural);
+    if (found === undefined) {
+      throw new InputError(`the cluster can't be read: ${refusal}`);
+    }
+    return resourceOf(found);
   }
 
   /** Whether the cluster has a resource, such as `Cluster.postgresql.cnpg.io`. */
   public serves(resource: string): boolean {
-    return this.plurals.has(resource);
+    return this.resources.has(resource);
   }
 
   /** Whether the objects of a resource have no namespace. */
   public isClusterWide(resource: string): boolean {
-    return this.clusterWide.has(resource);
+    return this.resources.get(resource)?.namespaced === false;
   }
 
   /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */
-  public async list(resources: string[], namespace?: string, selector?: string): Promise<KubeObject[]> {
-    if (!this.isDiscovered && !resources.every((resource) => this.serves(resource))) {
-      return (await ClusterReader.open(this.kubectl)).list(resources, namespace, selector);
-    }
-    const served = resources.filter((resource) => this.serves(resource));
-    const scope = [namespace ? `--namespace=${namespace}` : '--all-namespaces', ...selector ? [`--selector=${selector}`] : []];
-    return served.length === 0 ? [] : this.get([served.join(','), ...scope]);
+  public async list(resources: string[], namespace?: string, labelSelector?: string): Promise<KubeObject[]> {
+    return complete(await this.listPermitted(resources, { namespace, labelSelector }));
   }
 
-  /** Returns the live versions of the objects that exist, with `managedFields`. Objects without a namespace are in `namespace`. */
-  public async find(objects: KubeObject[], namespace: string): Promise<KubeObject[]> {
-    if (!this.isDiscovered && !objects.every((object) => this.serves(resourceOf(object)))) {
-      return (await ClusterReader.open(this.kubectl)).find(objects, namespace);
-    }
-    const items = objects.filter((object) => object.metadata.name && this.serves(resourceOf(object))).map(({ apiVersion, kind, metadata }) =>
-      ({ apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace || namespace } }));
-    return items.length === 0 ? [] : this.get(['--filename=-', '--ignore-not-found'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  /** Like `list`, as far as the user's rights go. */
+  public async listPermitted(resources: string[], options: ListOptions): Promise<Answer> {
+    const known = await this.withAll(resources);
+    const served = resources.flatMap((resource) => known.get(resource) ?? []);
+    return served.length === 0 ? { objects: [], refusals: [] } : this.reads.list(served, options);
   }
 
-  private async get(args: string[], input?: string): Promise<KubeObject[]> {
-    const options = this.isDiscovered || input !== undefined ? { input } : FIRST_CALL;
-    const output = await this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields'], options);
-    const result = JSON.parse(output.trim() || '{"items":[]}');
-    return result.items ?? [result];
+  /** Returns the live versions of the objects that exist. Objects without a namespace are in `namespace`. */
+  public async find(objects: KubeObject[], namespace = ''): Promise<KubeObject[]> {
+    return complete(await this.findPermitted(objects, namespace));
   }
+
+  /** Like `find`, as far as the user's rights go. */
+  public async findPermitted(objects: KubeObject[], namespace = ''): Promise<Answer> {
+    const known = await this.withAll(objects.map(resourceOf));
+    const references = objects.filter((object) => object.metadata.name && known.has(resourceOf(object))).map((object) => ({
+      resource: { ...known.get(resourceOf(object))!, apiVersion: object.apiVersion },
+      name: object.metadata.name,
+      namespace: object.metadata.namespace || namespace,
+    }));
+    return references.length === 0 ? { objects: [], refusals: [] } : this.reads.find(references);
+  }
+
+  /** Returns the warnings about an object. `field`: how they name it, such as `uid=…`. */
+  public async warningsAbout(field: string, namespace: string): Promise<KubeObject[]> {
+    const fieldSelector = `involvedObject.${field},type=Warning`;
+    return complete(await this.listPermitted(['Event'], { namespace, fieldSelector }));
+  }
+
+  /** Returns the log of a container as it is written, without a time limit. */
+  public logStream(namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal): AsyncIterable<Buffer> {
+    return this.reads.log(namespace, pod, options, signal);
+  }
+
+  /** Returns the log of a container so far. */
+  public log(namespace: string, pod: string, options: PodLogOptions): Promise<string> {
+    return text(this.logStream(namespace, pod, options, AbortSignal.timeout(LOG_SECONDS * 1000)));
+  }
+
+  /** Returns the logs of a pod's containers in their order, without those that can't be read. */
+  public async logOfPod({ metadata: { name, namespace }, spec }: KubeObject, tailLines?: number): Promise<string> {
+    const logs = containersOf(spec).map(({ name: container }) => this.log(namespace, name, { container, tailLines }));
+    return (await Promise.all(logs.map((log) => log.catch(() => '')))).join('');
+  }
+
+  private async withAll(resources: string[]): Promise<Map<string, ApiResource>> {
+    return this.known !== BUILT_IN || resources.every((resource) => this.serves(resource))
+      ? this.resources : new ClusterReader(this.reads, await this.reads.resources()).resources;
+  }
+}
+
+async function readsOf(kubectl: Kubectl): Promise<Reads> {
+  const proxy = kubectl.proxy();
+  return await proxy.isServing() ? new ProxyReads(proxy) : new KubectlReads(kubectl);
+}
+
+function complete({ objects, refusals }: Answer): KubeObject[] {
+  if (refusals.length > 0) {
+    throw new InputError(`the cluster can't be read: ${listed(refusals)}`);
+  }
+  return objects;
 }

@@ -59,7 +59,7 @@ export async function openSession(invocation: Invocation, purpose: Purpose = {})
   const place = stage
     ? await placeOfStage(stage, kubectl, invocation, purpose) : await placeOf(kubectl, invocation, purpose);
   checkPlace(place, invocation, purpose);
-  const cluster = purpose.builtInOnly ? ClusterReader.ofBuiltIn(kubectl) : await ClusterReader.open(kubectl);
+  const cluster = await (purpose.builtInOnly ? ClusterReader.ofBuiltIn(kubectl) : ClusterReader.open(kubectl));
   if (purpose.writes && stage !== undefined && stage.target === undefined) {
     record(stage, place.context!, place.namespace);
   } else if (purpose.writes && place.stage !== undefined) {

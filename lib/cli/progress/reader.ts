@@ -10,11 +10,10 @@ const OPTIONAL = [
   'PersistentVolumeClaim', 'NetworkPolicy.networking.k8s.io', 'CiliumNetworkPolicy.cilium.io', 'Event', 'Cluster.postgresql.cnpg.io',
   'Certificate.cert-manager.io', 'ExternalSecret.external-secrets.io', 'SealedSecret.bitnami.com',
 ];
-const SECONDS = { list: 60, log: 20 };
 /** Enough for an error above a Java stack trace. */
-const LOG_OPTIONS = ['--tail=200', '--limit-bytes=1000000'];
-/** The logs that one check reads, and how many at a time. */
-const LOGS = { total: 40, parallel: 4 };
+const LOG_OPTIONS = { tailLines: 200, limitBytes: 1_000_000 };
+/** The logs that one check reads. */
+const MAX_LOGS = 40;
 
 /** What is checked. */
 export interface Scope {
@@ -72,41 +71,27 @@ export class StatusReader {
   }
 
   private async withNamespace(snapshot: Snapshot, namespace: string): Promise<Snapshot> {
-    // this is faster than indented JSON
-    const args = ['get', this.resources.join(','), `--namespace=${namespace}`, '--output=jsonpath={.items}'];
-    const { stdout, errors } = await this.kubectl.attempt(args, { seconds: SECONDS.list });
-    const forbidden = errors.map((line) => this.forbiddenResource(line));
-    const fatal = forbidden.findIndex((resource) => resource === undefined || REQUIRED.includes(resource));
-    if (fatal !== -1) {
-      throw new InputError(`kubectl get failed: ${errors[fatal]}${forbidden[fatal] ? ': the ClusterRole view has this right' : ''}`);
+    const { objects, refusals } = await this.cluster.listPermitted(this.resources, { namespace });
+    const forbidden = refusals.map((refusal) => this.cluster.resourceRefusedBy(refusal));
+    const fatal = refusals.find((_, i) => REQUIRED.includes(forbidden[i]));
+    if (fatal !== undefined) {
+      throw new InputError(`the cluster can't be read: ${fatal}: the ClusterRole view has this right`);
     }
-    const objects: KubeObject[] = JSON.parse(stdout.trim() || '[]');
     return {
       ...snapshot,
       namespaces: [...snapshot.namespaces, namespace],
       live: [...snapshot.live, ...objects],
-      unread: [...snapshot.unread, ...forbidden.map((resource) => typeOfResource(resource!))],
+      unread: [...snapshot.unread, ...forbidden.map(typeOfResource)],
     };
-  }
-
-  private forbiddenResource(error: string): string | undefined {
-    const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(error) ?? [];
-    return this.cluster.resourceCalled(plural);
   }
 
   /** A log that can't be read is left out: its container may be gone, or the right may be missing. */
   private async logs(requests: LogRequest[]): Promise<Snapshot['logs']> {
-    const queue = requests.slice(0, LOGS.total);
-    const logs: { [key: string]: string } = {};
-    await Promise.all(Array.from({ length: LOGS.parallel }, async () => {
-      for (let request = queue.shift(); request; request = queue.shift()) {
-        const { key, namespace, pod, container, previous } = request;
-        const args = ['logs', pod, `--namespace=${namespace}`, `--container=${container}`, `--previous=${previous}`, ...LOG_OPTIONS];
-        const { stdout } = await this.kubectl.attempt(args, { seconds: SECONDS.log });
-        logs[key] = stdout.startsWith('unable to retrieve container logs') ? '' : stdout;
-      }
-    }));
-    return logs;
+    const logs = requests.slice(0, MAX_LOGS).map(async ({ key, namespace, pod, container, previous }) => {
+      const log = await this.cluster.log(namespace, pod, { container, previous, ...LOG_OPTIONS }).catch(() => '');
+      return [key, log.startsWith('unable to retrieve container logs') ? '' : log];
+    });
+    return Object.fromEntries(await Promise.all(logs));
   }
 }
 

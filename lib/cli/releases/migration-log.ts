@@ -2,11 +2,10 @@ import { hasCommandStarted, isMigration } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { constructName, hasEnded, linesOf, mainContainerOf, statusesOf } from '../../analysis/status';
 import { ObjectSet, namespaceOf } from '../../analysis/updates';
-import type { Kubectl } from '../cluster';
+import type { ClusterReader } from '../cluster';
 import type { Narrator } from '../progress';
 import { InputError, forTerminal } from '../terminal';
 
-const CALL_SECONDS = 20;
 const STAMPED = /^(\d{4}-\d\d-\d\dT[\d:]{8})(\.\d+)?(Z|[+-][\d:]{5}) (.*)$/s;
 
 /** The end of what was shown of a log: its last second, and the number of lines in that second. */
@@ -26,7 +25,7 @@ export class MigrationLog {
 
   /** `before`: the cluster before the deploy, whose ended pods are no part of it. */
   public constructor(
-    private readonly kubectl: Pick<Kubectl, 'run'>, private readonly narrator: Narrator, before: ObjectSet,
+    private readonly cluster: Pick<ClusterReader, 'log'>, private readonly narrator: Narrator, before: ObjectSet,
   ) {
     this.finished = new Set(before.ofType('Pod').filter(hasEnded).map(({ metadata }) => metadata.uid));
   }
@@ -45,10 +44,7 @@ export class MigrationLog {
     const [{ name, uid }, container] = [pod.metadata, mainContainerOf(pod)!.name];
     const isOver = statusesOf(pod).some((status) => status.name === container && status.state?.terminated);
     const last = this.positions.get(uid) ?? { lines: 0 };
-    const output = await this.kubectl.run([
-      'logs', name, `--namespace=${namespaceOf(pod)}`, `--container=${container}`, '--timestamps',
-      ...last.second ? [`--since-time=${last.second}`] : [],
-    ], { seconds: CALL_SECONDS });
+    const output = await this.cluster.log(namespaceOf(pod), name, { container, timestamps: true, sinceTime: last.second });
     // the last line of a running command may be incomplete
     const stamped = output.split('\n').slice(0, isOver ? undefined : -1).flatMap((line) => {
       const [, time, , zone, text] = STAMPED.exec(line) ?? [];

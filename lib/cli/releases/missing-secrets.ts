@@ -5,9 +5,9 @@ import { InputError } from '../terminal';
 import type { Site } from './site';
 
 /** Returns an error for each declared Secret that lacks keys. A user without access to Secrets gets none. */
-export async function missingSecrets({ manifests, writer, session }: Site): Promise<Finding[]> {
+export async function missingSecrets({ manifests, cluster, session }: Site): Promise<Finding[]> {
   const declared = declaredSecrets(manifests);
-  const found = await writer.send(['get', '--ignore-not-found'], declared.map(({ secret }) => secret))
+  const found = await cluster.find(declared.map(({ secret }) => secret))
     .catch((error) => error instanceof InputError ? undefined : Promise.reject(error));
   return found === undefined ? [] : declared.flatMap((one) => {
     const { secret, secret: { metadata: { name, namespace } } } = one;

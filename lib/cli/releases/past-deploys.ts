@@ -11,8 +11,9 @@ const SHORT_COMMIT = 10;
 export const shortCommit = (commit: string): string => commit.slice(0, SHORT_COMMIT);
 
 /** Returns the deploys of a namespace, the oldest first. Throws if there are none. */
-export async function readHistory({ kubectl, namespace }: Session): Promise<NumberedDeploy[]> {
-  const store = new RecordStore(new ClusterWriter(kubectl, false), [namespace]);
+export async function readHistory(session: Session): Promise<NumberedDeploy[]> {
+  const { cluster, namespace } = session;
+  const store = new RecordStore(cluster, new ClusterWriter(session, false), [namespace]);
   await store.read();
   const history = store.historyOf(namespace);
   if (history.length === 0) {

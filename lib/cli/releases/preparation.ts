@@ -142,7 +142,7 @@ export class Preparation {
   private async missingNamespaces({ manifests, live }: Survey): Promise<KubeObject[]> {
     const empty = this.site.namespacesOf(manifests).filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
       .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
-    const existing = new ObjectSet(await this.site.writer.send(['get', '--ignore-not-found'], empty));
+    const existing = new ObjectSet(await this.site.cluster.find(empty));
     return empty.filter((namespace) => !existing.get(idOf(namespace)));
   }
 

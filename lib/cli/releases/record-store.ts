@@ -3,6 +3,7 @@ import { hostname } from 'os';
 import { gunzipSync, gzipSync } from 'zlib';
 import { ChartRecord, repositoryOf } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
+import type { ClusterReader } from '../cluster';
 import { InputError } from '../terminal';
 import { Deploy, NumberedDeploy, Result, decodedHistory, encodedHistory, withDeploy } from './history';
 import type { ClusterWriter } from './writer';
@@ -27,7 +28,12 @@ export class RecordStore {
   private queue: Promise<unknown> = Promise.resolve();
   private seen = { renewals: '', at: 0 };
 
-  constructor(private readonly writer: Pick<ClusterWriter, 'send'>, private namespaces: string[], private readonly now = Date.now) {}
+  constructor(
+    private readonly cluster: Pick<ClusterReader, 'find' | 'findPermitted'>,
+    private readonly writer: Pick<ClusterWriter, 'send'>,
+    private namespaces: string[],
+    private readonly now = Date.now,
+  ) {}
 
   /** Adds namespaces whose records this run writes. Returns whether any is new. */
   public include(namespaces: string[]): boolean {
@@ -39,12 +45,12 @@ export class RecordStore {
   /** Returns the records of further namespaces, as far as the user may read them. */
   public async readBeside(namespaces: string[]): Promise<ChartRecord[]> {
     const further = [...new Set(namespaces)].filter((namespace) => !this.namespaces.includes(namespace));
-    return (await this.get(further, /\(Forbidden\)/)).flatMap(decoded);
+    return (await this.cluster.findPermitted(further.map(secretIn))).objects.flatMap(decoded);
   }
 
   /** Reads the records. Returns the run that holds a lock, if there is one. */
   public async read(): Promise<string | undefined> {
-    const secrets = await this.get(this.namespaces);
+    const secrets = await this.cluster.find(this.namespaces.map(secretIn));
     this.secrets = new Map(secrets.map((secret) => [secret.metadata.namespace, secret]));
     this.records = secrets.flatMap(decoded);
     const locked = secrets.filter((secret) => ![undefined, this.identity].includes(holderOf(secret)));
@@ -99,7 +105,7 @@ export class RecordStore {
       if (!/\((Conflict|AlreadyExists)\)/.test(error.message)) {
         throw error;
       }
-      const [current] = await this.get([namespace]);
+      const [current] = await this.cluster.find([secretIn(namespace)]);
       if (holderOf(current) !== this.identity) {
         throw new Conflict(`another deploy has taken the lock of the namespace ${namespace}: check its result with cdk8s-patterns status`);
       }
@@ -108,12 +114,10 @@ export class RecordStore {
       await this.write(namespace, isLocked);
     }
   }
-
-  private get(namespaces: string[], harmless?: RegExp): Promise<KubeObject[]> {
-    const secrets = namespaces.map((namespace) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace } }));
-    return this.writer.send(['get', '--ignore-not-found'], secrets, { harmless });
-  }
 }
+
+const secretIn = (namespace: string): KubeObject =>
+  ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace } });
 
 const holderOf = (secret?: KubeObject): string | undefined => secret?.metadata.annotations?.[HOLDER];
 

@@ -41,7 +41,7 @@ export class Rollout {
     private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation,
     private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {
-    this.log = invocation.options['no-logs'] ? undefined : new MigrationLog(site.kubectl, narrator, approved.before.live);
+    this.log = invocation.options['no-logs'] ? undefined : new MigrationLog(site.cluster, narrator, approved.before.live);
     this.unchanged = unchangedOf(approved.plan, approved.before, invocation.options);
     this.order = new OrderedApply(approved, {
       apply: (objects) => this.apply(objects, approved.before.live),

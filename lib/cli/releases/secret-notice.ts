@@ -7,10 +7,10 @@ import type { Site } from './site';
 const nameOf = ({ metadata }: KubeObject): string => metadata.name;
 
 /** Returns the lines that name the pods which are older than a Secret outside of the manifests, and their restart. */
-export async function secretNotice({ manifests, writer, kubectl }: Site, live: ObjectSet): Promise<string[]> {
+export async function secretNotice({ manifests, cluster, kubectl }: Site, live: ObjectSet): Promise<string[]> {
   const bySecret = [...Map.groupBy(secretUses(manifests, live), ({ secret }) => idOf(secret)).values()];
   const named = bySecret.map(([{ secret }]) => secret);
-  const found = await writer.send(['get', '--ignore-not-found'], named, { harmless: /\(Forbidden\)/ })
+  const found = await cluster.findPermitted(named).then(({ objects }) => objects)
     .catch((error) => error instanceof InputError ? [] : Promise.reject(error));
   const secrets = new ObjectSet(found);
   const required = bySecret.filter((uses) => uses.some(({ isOptional }) => !isOptional)).map(([{ secret }]) => secret);

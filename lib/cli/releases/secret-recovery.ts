@@ -48,12 +48,12 @@ function isNew(namespace: string, manifests: KubeObject[], live: ObjectSet): boo
 }
 
 /** The plan reports missing Secrets of the store. A user without access to Secrets restores none. */
-async function mayRecover({ manifests, writer }: Site, cronJob: KubeObject): Promise<boolean> {
+async function mayRecover({ manifests, cluster }: Site, cronJob: KubeObject): Promise<boolean> {
   const namespace = namespaceOf(cronJob);
   const location = findLocation(manifests, 'the manifests', `${namespace}/${constructName(cronJob)}`);
   if (!location.config.backup.autoRecover || declaredSecrets(manifests).length === 0) {
     return false;
   }
   const needed = storeSecrets(location).map((name) => secretCalled(name, namespace));
-  return (await writer.send(['get', '--ignore-not-found'], needed).catch(() => [])).length === needed.length;
+  return (await cluster.find(needed).catch(() => [])).length === needed.length;
 }

@@ -11,9 +11,6 @@ import { RecordStore } from './record-store';
 import { Definition, PlacedSource, placedIn } from './source';
 import { ClusterWriter } from './writer';
 
-/** The API server's own limit for a request. */
-const LIST_SECONDS = 60;
-
 /** The cluster at one moment. */
 export interface Survey extends Inventory, Reading {}
 
@@ -50,8 +47,8 @@ export class Site {
     [this.kubectl, this.cluster] = [kubectl, cluster];
     this.manifests = [...source.files.keys()];
     this.division = chartsOf(source, []);
-    this.writer = new ClusterWriter(kubectl, options['server-side'], options['force-conflicts']);
-    this.store = new RecordStore(this.writer, this.namespacesOf([]));
+    this.writer = new ClusterWriter(session, options['server-side'], options['force-conflicts']);
+    this.store = new RecordStore(cluster, this.writer, this.namespacesOf([]));
   }
 
   public get charts(): SourceChart[] {
@@ -98,7 +95,7 @@ export class Site {
     const reading = await new StatusReader(this.kubectl, scope, await this.clusterWith(manifests)).read();
     const { unread } = reading.snapshot;
     const unlisted = named.filter((object) => unread.some((type) => idOf(object).startsWith(`${type}/`)));
-    const objects = [...reading.snapshot.live, ...await this.writer.send(['get', '--ignore-not-found'], unlisted)];
+    const objects = [...reading.snapshot.live, ...await this.cluster.find(unlisted)];
     const [recorded, declared] = [new ObjectSet(named), new ObjectSet(manifests)];
     const removed = objects.filter((object) => recorded.get(idOf(object)) && !declared.get(idOf(object)));
     objects.push(...await this.secretsOf(removed.filter((object) => isDisposable(object) && !isVersioned(object))));
@@ -111,13 +108,9 @@ export class Site {
 
   /** Returns the Secrets that objects own, if the user may list them. Tokens and certificates can be issued again. */
   private async secretsOf(owners: KubeObject[]): Promise<KubeObject[]> {
-    const secrets: KubeObject[] = [];
-    for (const namespace of new Set(owners.flatMap(({ metadata }) => metadata.namespace ?? []))) {
-      const args = ['get', 'Secret', `--namespace=${namespace}`, '--field-selector=type=Opaque', '--output=jsonpath={.items}'];
-      const output = await this.kubectl.run(args, { harmless: /\(Forbidden\)/, seconds: LIST_SECONDS });
-      secrets.push(...JSON.parse(output.trim() || '[]'));
-    }
-    return secrets.filter((secret) => owners.some((owner) => isOwnedBy(secret, owner)));
+    const lists = await Promise.all([...new Set(owners.flatMap(({ metadata }) => metadata.namespace ?? []))]
+      .map((namespace) => this.cluster.listPermitted(['Secret'], { namespace, fieldSelector: 'type=Opaque' })));
+    return lists.flatMap(({ objects }) => objects).filter((secret) => owners.some((owner) => isOwnedBy(secret, owner)));
   }
 
   private async clusterWith(objects: KubeObject[]): Promise<ClusterReader> {

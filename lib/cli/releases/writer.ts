@@ -1,7 +1,7 @@
 import { hasRunningJob, releasedReplicas } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { ObjectSet, RECALL_MANAGER, idOf, listed, recallConflict, withoutContent } from '../../analysis/updates';
-import { CallOptions, Kubectl, resourceOf } from '../cluster';
+import { CallOptions, Session, resourceOf } from '../cluster';
 import { Waiting } from '../system';
 import { InputError } from '../terminal';
 
@@ -18,7 +18,7 @@ const SCHEMA_SECONDS = 10;
 export class ClusterWriter {
   private readonly applying: string[];
 
-  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean, forcesConflicts = false) {
+  constructor(private readonly session: Session, private readonly serverSide: boolean, forcesConflicts = false) {
     this.applying = ['apply', ...serverSide ? ['--server-side'] : [], ...forcesConflicts ? ['--force-conflicts'] : []];
   }
 
@@ -59,7 +59,7 @@ export class ClusterWriter {
       const args = ['delete', '--ignore-not-found', `--cascade=${cascade}`, `--timeout=${SECONDS.deletion}s`];
       await this.call(args, some, { signal, seconds: SECONDS.deletion + SECONDS.call });
     }
-    const remaining = (await this.send(['get', '--ignore-not-found'], objects.map(withoutContent)))
+    const remaining = (await this.session.cluster.find(objects))
       .filter((found) => objects.some(({ metadata }) => metadata.uid === found.metadata.uid));
     if (remaining.length > 0) {
       throw new InputError(`${listed(remaining.map(displayName))} still exists after kubectl delete: check its finalizers, and any wrapper of kubectl`);
@@ -89,7 +89,7 @@ export class ClusterWriter {
 
   /** Unlike `--force-conflicts`, this takes no field from another manager. */
   private async takeReplicasBack(object: KubeObject): Promise<void> {
-    const [current] = await this.send(['get'], [withoutContent(object)]);
+    const [current] = await this.session.cluster.find([object]);
     const index = recallConflict(object, current);
     if (index !== undefined) {
       const path = `/metadata/managedFields/${index}`;
@@ -104,7 +104,7 @@ export class ClusterWriter {
       return '';
     }
     const input = objects.map((object) => JSON.stringify(object)).join('\n');
-    const stdout = await this.kubectl.run([...args, '--filename=-'], {
+    const stdout = await this.session.kubectl.run([...args, '--filename=-'], {
       input,
       seconds: SECONDS.call + SECONDS.object * objects.length,
       detached: process.platform !== 'win32',

@@ -52,7 +52,8 @@ export async function runJobOf(
   warn(`started the Job ${name}, which continues if you stop this command`);
   const reader = new StatusReader(kubectl, { namespaces: [namespace], names: [name], withLogs: true }, cluster);
   const { status, snapshot } = await waitForResult(reader, seconds, invocation);
-  const { stdout: log } = await kubectl.attempt(['logs', `--namespace=${namespace}`, `--selector=job-name=${name}`, '--all-containers', '--tail=-1', '--ignore-errors']);
+  const pods = snapshot.live.filter(({ kind, metadata }) => kind === 'Pod' && metadata.labels?.['job-name'] === name);
+  const log = (await Promise.all(pods.map((pod) => cluster.logOfPod(pod)))).join('');
   print([...log.split('\n').map(forTerminal), ...status.state === 'done' ? [] : reportOf(status, snapshot.now)].join('\n'));
   const live = new ObjectSet(snapshot.live);
   const job = live.get(idFor('Job', namespace, name));

@@ -3,7 +3,7 @@ import { creatorOf } from '../../analysis/deploy';
 import { KubeObject } from '../../analysis/objects';
 import { constructName } from '../../analysis/status';
 import { ObjectSet, backedUpSecrets, listed } from '../../analysis/updates';
-import { Changes, SecretStore, Session, callerOf, secretCalled, valuesOf } from '../cluster';
+import { Changes, SecretStore, Session, secretCalled, valuesOf } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import { resticReader } from './job-program';
 import { CONTAINER } from './listing-pod';
@@ -39,7 +39,7 @@ export async function readSecretBackup(
   const own = objects.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
   const location = findLocation(own, `the namespace ${namespace}`, constructName(cronJob));
   const reader = resticReader(location);
-  const pod = new TemporaryPod(callerOf(session), reader.objects);
+  const pod = new TemporaryPod(session, reader.objects);
   await pod.checkSecrets(storeSecrets(location));
   const output = await pod.whileRunning(signal, warn, (name) =>
     session.kubectl.run(['exec', name, `--namespace=${namespace}`, `--container=${CONTAINER}`, '--',

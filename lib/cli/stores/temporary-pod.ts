@@ -1,6 +1,6 @@
 import { once } from 'events';
 import type { KubeObject } from '../../analysis/objects';
-import { STUCK, resourceOf } from '../cluster';
+import { STUCK, Session, callerOf, resourceOf, secretCalled } from '../cluster';
 import { KubectlCall, Waiting } from '../system';
 import { InputError } from '../terminal';
 import { CONTAINER, PodObjects, RUN } from './listing-pod';
@@ -10,19 +10,22 @@ const POLL_MS = 300;
 const START_MS = 10 * 60_000;
 /** The listing is one line, and the lines before it explain a crash. */
 const LOG_LINES = 20;
+const DELETED = { phase: 'Failed', message: 'it was deleted' };
 
 /** Creates a pod for one command, and deletes what it has created. */
 export class TemporaryPod {
   private readonly name: string;
+  private readonly kubectl: KubectlCall;
 
-  public constructor(private readonly kubectl: KubectlCall, private readonly objects: PodObjects) {
+  public constructor(private readonly session: Session, private readonly objects: PodObjects) {
     this.name = objects.pod.metadata.name;
+    this.kubectl = callerOf(session);
   }
 
   /** Runs the pod, and returns the end of its log. */
   public async log(signal: AbortSignal): Promise<string> {
     await this.start(signal, 'terminated');
-    return this.kubectl(['logs', this.name, `--container=${CONTAINER}`, `--tail=${LOG_LINES}`]);
+    return this.session.cluster.log(this.session.namespace, this.name, { container: CONTAINER, tailLines: LOG_LINES });
   }
 
   /** Starts an idle pod, calls `use` with its name, and cleans up. */
@@ -57,7 +60,7 @@ export class TemporaryPod {
   /** Fails if a Secret is missing. They are optional for the pod, and the user may lack the permission to get them. */
   public async checkSecrets(names: string[]): Promise<void> {
     for (const name of names) {
-      if (!await this.exists('secret', name).catch(() => true)) {
+      if (!await this.find(secretCalled(name, this.session.namespace)).catch(() => true)) {
         throw new InputError(`the Secret ${name} doesn't exist: create the Secrets of the store and the passphrase first`);
       }
     }
@@ -66,7 +69,7 @@ export class TemporaryPod {
   /** Requests aren't aborted, so that none creates an object after the clean-up. */
   private async start(signal: AbortSignal, state: string): Promise<void> {
     const { account, pod, parts } = this.objects;
-    if (account && !await this.exists('serviceaccount', account.metadata.name)) {
+    if (account && !await this.find(account)) {
       await this.create([account]);
     }
     signal.throwIfAborted();
@@ -77,8 +80,8 @@ export class TemporaryPod {
     await this.awaitState(signal, state);
   }
 
-  private async exists(kind: string, name: string): Promise<boolean> {
-    return await this.kubectl(['get', kind, name, '--ignore-not-found', '--output=name']) !== '';
+  private async find(object: KubeObject): Promise<KubeObject | undefined> {
+    return (await this.session.cluster.find([object], this.session.namespace))[0];
   }
 
   private create(items: KubeObject[], ...flags: string[]): Promise<string> {
@@ -90,7 +93,7 @@ export class TemporaryPod {
   private async awaitState(signal: AbortSignal, wanted: string): Promise<void> {
     const waiting = new Waiting(POLL_MS, signal);
     for (;;) {
-      const { status = {} } = JSON.parse(await this.kubectl(['get', 'pod', this.name, '--output=json']));
+      const { status = {} } = await this.find(this.objects.pod) ?? { status: DELETED };
       const containers: any[] = [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []];
       if (containers.some(({ name, state }) => name === CONTAINER && state[wanted])) {
         return;
@@ -107,8 +110,7 @@ export class TemporaryPod {
   }
 
   private async lastWarning(): Promise<string> {
-    const selector = `--field-selector=involvedObject.name=${this.name},type=Warning`;
-    const message = await this.kubectl(['get', 'events', selector, '--output=jsonpath={.items[-1:].message}']).catch(() => '');
-    return message && `: ${message}`;
+    const events = await this.session.cluster.warningsAbout(`name=${this.name}`, this.session.namespace).catch(() => []);
+    return events.length > 0 ? `: ${events.at(-1)!.message}` : '';
   }
 }

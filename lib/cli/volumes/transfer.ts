@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'stream';
 import type { KubeObject } from '../../analysis/objects';
 import { constructName } from '../../analysis/status';
 import { listed } from '../../analysis/updates';
-import { callerOf, confirmEmptying, isDisposable } from '../cluster';
+import { confirmEmptying, isDisposable } from '../cluster';
 import { Container, clusterOf, parseTime, runFed, stream } from '../databases';
 import { CONTAINER, PodObjects, STORE_RESOURCES, TemporaryPod, configsIn, findLocation, resticReader } from '../stores';
 import { untilInterrupted } from '../system';
@@ -73,7 +73,7 @@ async function pastReader({ name, session: { cluster, namespace } }: Claim, path
 function inPod<T>(
   { session }: Claim, objects: PodObjects, invocation: Invocation, use: (container: Container) => Promise<T>,
 ): Promise<T> {
-  return untilInterrupted(invocation, ({ signal }) => new TemporaryPod(callerOf(session), objects)
+  return untilInterrupted(invocation, ({ signal }) => new TemporaryPod(session, objects)
     .whileRunning(signal, invocation.warn, (pod) => use({ session, pod, engine: CONTAINER })));
 }
 

@@ -68,11 +68,13 @@ export class SimulatedCluster {
       case 'logs':
         return result(this.log);
       case 'get': {
-        if (words[0] === 'namespaces') return result({ items: words.slice(1).flatMap((name) => this.namespace(name)) });
+        if (given[0]?.metadata.name === 'kube-system') {
+          return result({ items: given.flatMap(({ metadata }) => this.namespace(metadata.name)) });
+        }
         const flag = args.find((word) => word.startsWith('--namespace='))!;
         const items = words.length > 0 ? this.list(words[0], flag)
           : given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []);
-        return result(words.length > 0 && !args.includes('--output=json') ? items : { items });
+        return result({ items });
       }
       case 'apply':
         return result({ items: given.map((one) => this.apply(one, isDry)) });

@@ -40,7 +40,7 @@ function mockKubectl(args: string[], input?: string) {
   const name = args.find((word) => word.startsWith('--context='))?.slice('--context='.length) ?? current;
   if (!args.includes('config')) {
     const server = tunnels.get(name) ?? contexts[name];
-    if (!args.includes('kube-system')) contacted.add(server);
+    if (!input?.includes('"name":"kube-system"')) contacted.add(server);
     return worldAt(server).call(args, input);
   }
   const names = args.includes('--minify') ? [name] : Object.keys(contexts);

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../analysis/objects';
 import type { Context } from '../contexts';
 import type { Kubectl } from '../kubectl';
-import { FIRST_CALL } from '../reader';
+import { ClusterReader } from '../reader';
 
 /** It exists as long as its cluster does. */
 const SYSTEM_NAMESPACE = 'kube-system';
@@ -17,12 +17,16 @@ export interface Identity {
 /** A context whose cluster has responded. */
 export interface Identified extends Context, Identity {}
 
+/** Returns a Namespace with nothing but its name. */
+export function namespaceCalled(name: string): KubeObject {
+  return { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+}
+
 /** Pins a context, and reads its identity. It sends nothing but the name of the namespace. */
 export async function identified(kubectl: Kubectl, context: Context, namespace: string): Promise<Identified> {
   kubectl.use(context.name);
-  const args = ['get', 'namespaces', SYSTEM_NAMESPACE, namespace, '--ignore-not-found', '--output=json'];
-  const output = await kubectl.run(args, { ...FIRST_CALL, harmless: /\(Forbidden\)/ });
-  const items: KubeObject[] = JSON.parse(output.trim() || '{}').items ?? [];
+  const namespaces = [SYSTEM_NAMESPACE, namespace].map(namespaceCalled);
+  const { objects: items } = await (await ClusterReader.ofBuiltIn(kubectl)).findPermitted(namespaces);
   const idOf = (name: string): string | undefined => items.find(({ metadata }) => metadata.name === name)?.metadata.uid;
   return { ...context, clusterId: idOf(SYSTEM_NAMESPACE), namespaceId: idOf(namespace) };
 }

@@ -1,7 +1,7 @@
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import type { Session } from '../session';
-import { identified } from './identity';
+import { identified, namespaceCalled } from './identity';
 import { recordIdentity } from './recording';
 
 /** The API server learns of a new binding through its own watch. */
@@ -15,9 +15,9 @@ export async function ensureNamespace(session: Session): Promise<void> {
   const { kubectl, cluster, namespace, stage, warn } = session;
   const hasRights = async (): Promise<boolean> =>
     (await kubectl.attempt(['auth', 'can-i', 'list', 'pods', `--namespace=${namespace}`])).stdout.trim() === 'yes';
-  const bare = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
+  const bare = namespaceCalled(namespace);
   // the administrator of a namespace may not be allowed to read it
-  const [found, isAdmitted] = await Promise.all([cluster.find([bare], '').catch(() => undefined), hasRights()]);
+  const [found, isAdmitted] = await Promise.all([cluster.find([bare]).catch(() => undefined), hasRights()]);
   const isMissing = found?.length === 0;
   if (found === undefined || (!isMissing && (isAdmitted || !stage?.isNamed))) {
     return;

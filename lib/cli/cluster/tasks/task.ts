@@ -95,7 +95,7 @@ export class Task {
 
   /** Whether Kubernetes has ended the task at its time limit. */
   public async hasTimedOut(): Promise<boolean> {
-    const job = JSON.parse(await this.call(['get', 'job', this.name, '--ignore-not-found', '--output=json']) || '{}');
+    const [job = this.job] = await this.session.cluster.find([this.job]);
     return conditionOf(job, 'FailureTarget')?.reason === 'DeadlineExceeded'
       || conditionOf(job, 'Failed')?.reason === 'DeadlineExceeded';
   }
@@ -144,8 +144,7 @@ export class Task {
     }
     const { state = {} } = statusesOf(pod).find(({ name }) => name === this.container) ?? {};
     if (pod.status.phase === 'Failed' && !state.terminated?.startedAt) {
-      const log = await this.call(['logs', this.pod, '--all-containers', '--ignore-errors', '--tail=10'])
-        .catch(() => '');
+      const log = await this.session.cluster.logOfPod(pod, 10);
       log.split('\n').filter(Boolean).forEach((line) => this.warn(line));
       throw new StartError(`the pod ${this.pod} can't start: ${pod.status.message ?? 'an init container has failed'}`);
     }
@@ -157,8 +156,7 @@ export class Task {
     if (await this.hasTimedOut()) {
       throw new StartError(`the pod of ${this.name} hasn't started within --timeout`);
     }
-    const args = ['get', 'events', `--field-selector=involvedObject.uid=${uid},type=Warning`, '--output=json'];
-    for (const { reason, message } of JSON.parse(await this.call(args)).items) {
+    for (const { reason, message } of await this.session.cluster.warningsAbout(`uid=${uid}`, this.session.namespace)) {
       if (reason === 'FailedCreate') {
         throw new StartError(`the pod of ${this.name} was rejected: ${message}`);
       }

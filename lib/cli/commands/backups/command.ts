@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { CLUSTER_OPTIONS, Session, callerOf, manifestsOf, nameAndSources, openSession } from '../../cluster';
+import { CLUSTER_OPTIONS, Session, manifestsOf, nameAndSources, openSession } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
   Location, PROPS, RUN, STORE_RESOURCES, TemporaryPod, findLocation, listingObjects, runNow, storeSecrets,
@@ -47,7 +47,7 @@ export const command: Command = {
       return ExitCode.OK;
     }
     const placed = { ...invocation, options: { ...options, namespace: options.namespace ?? location.namespace } };
-    const run = new TemporaryPod(callerOf(session ?? await openSession(placed, { builtInOnly: true })), objects);
+    const run = new TemporaryPod(session ?? await openSession(placed, { builtInOnly: true }), objects);
     await run.checkSecrets(storeSecrets(location));
     const leftovers: string[] = [];
     const listing = parseListing(await untilStopped(invocation, (signal) => run.log(signal)

@@ -2,7 +2,7 @@ import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
 import { Command, ExitCode, InputError, Invocation, secondsOf } from '../../terminal';
 import { Follower } from './follower';
 import { Listing, listingOf } from './listing';
-import { LogReader } from './log-reader';
+import { Limits, LogReader } from './log-reader';
 
 /** `cdk8s-patterns logs`. */
 export const command: Command = {
@@ -35,15 +35,15 @@ export const command: Command = {
   },
 };
 
-function limitsOf({ args, options }: Invocation): string[] {
+function limitsOf({ args, options }: Invocation): Limits {
   if (args.length > 1) {
     throw new InputError(`logs takes one NAME, got ${args.join(' and ')}: run it for each`);
   }
   if (options.tail !== undefined && !/^\d+$/.test(options.tail)) {
     throw new InputError(`--tail must be a number of lines, got '${options.tail}': use one such as 100`);
   }
-  return [
-    ...options.since === undefined ? [] : [`--since=${secondsOf(options, 'since', Infinity)}s`],
-    ...options.tail === undefined ? [] : [`--tail=${options.tail}`],
-  ];
+  return {
+    sinceSeconds: options.since === undefined ? undefined : secondsOf(options, 'since', Infinity),
+    tailLines: options.tail === undefined ? undefined : Number(options.tail),
+  };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'timers/promises';
 import { UnknownWorkload } from '../../cluster';
 import type { Listing } from './listing';
-import type { LogReader } from './log-reader';
+import type { Limits, LogReader } from './log-reader';
 
 const POLL_MS = 2000;
 
@@ -18,7 +18,7 @@ export class Follower {
   ) {}
 
   /** Returns when a single Job has ended, or the workload is deleted. `limits` apply only to the first logs. */
-  public async follow(first: Listing, limits: string[]): Promise<void> {
+  public async follow(first: Listing, limits: Limits): Promise<void> {
     const old = new Set(first.sources.map(({ id }) => id));
     let isWanted = true;
     // a reader such as `head` has closed the pipe
@@ -27,7 +27,7 @@ export class Follower {
       await Promise.all(listing.isFinal ? this.reading.values() : []);
       for (const source of listing.sources.filter(({ id }) => !this.reading.has(id) && !this.finished.has(id))) {
         const { id, isRunning } = source;
-        const printed = this.reader.print(source, old.has(id) ? limits : [], isRunning)
+        const printed = this.reader.print(source, old.has(id) ? limits : {}, isRunning)
           .then(() => isRunning || this.finished.add(id));
         this.reading.set(id, printed.finally(() => this.reading.delete(id)));
       }

@@ -3,7 +3,7 @@ import type { LabelSet } from '../../../analysis/reachability';
 import { ObjectSet } from '../../../analysis/updates';
 import {
   Process, Session, Source, WORKLOAD_RESOURCES, checkVolumes, jobOfTask, labelsOfPods, labelsOfTask, podOfTask,
-  sourceOf, taskName,
+  sourceOf, taskName, namespaceCalled,
 } from '../../cluster';
 import { NAMESPACE_NAME, NETWORK_POLICY, PLUGIN_POLICIES, namespacesOfServers, policiesOfTask } from './policies';
 
@@ -62,7 +62,7 @@ export class Plan {
 }
 
 /** A custom role may lack the right to read its namespace. Most policies select it by its name. */
-async function labelsOfNamespace({ kubectl, namespace }: Session): Promise<LabelSet> {
-  const { stdout } = await kubectl.attempt(['get', 'namespace', namespace, '--output=jsonpath={.metadata.labels}']);
-  return { ...JSON.parse(stdout || '{}'), [NAMESPACE_NAME]: namespace };
+async function labelsOfNamespace({ cluster, namespace }: Session): Promise<LabelSet> {
+  const { objects: [found] } = await cluster.findPermitted([namespaceCalled(namespace)]);
+  return { ...found?.metadata.labels, [NAMESPACE_NAME]: namespace };
 }

@@ -8,12 +8,10 @@ import { textTable } from '../../terminal';
 const METRICS_SECONDS = 5;
 
 /** Returns the PodMetrics of namespaces, or none if the cluster or the user lacks them. */
-export async function podMetrics({ kubectl }: Session, namespaces: string[]): Promise<KubeObject[]> {
-  const lists = await Promise.all(namespaces.map(async (namespace) => {
-    const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${namespace}/pods`;
-    return JSON.parse((await kubectl.attempt(['get', '--raw', path], { seconds: METRICS_SECONDS })).stdout).items;
-  }).map((list) => list.catch(() => [])));
-  return lists.flatMap((items) => items ?? []);
+export async function podMetrics({ cluster }: Session, namespaces: string[]): Promise<KubeObject[]> {
+  const lists = namespaces.map((namespace) =>
+    cluster.listPermitted(['PodMetrics.metrics.k8s.io'], { namespace, seconds: METRICS_SECONDS }));
+  return (await Promise.all(lists.map((list) => list.then(({ objects }) => objects, () => [])))).flat();
 }
 
 /** Returns the table of the tasks, consoles and copies of a session's namespace, if there are any. */

@@ -1,5 +1,6 @@
 import type { Readable } from 'stream';
 import { isDisposable } from '../../cluster';
+import { secretCalled } from '../../cluster';
 import { untilInterrupted } from '../../system';
 import { InputError, Invocation, Terminal } from '../../terminal';
 import { runFed } from '../fed-program';
@@ -126,7 +127,10 @@ async function runProgram(
 }
 
 /** It goes to the pod through standard input, because the audit log records the arguments of `exec`. */
-async function passwordOf({ session: { kubectl, namespace } }: Server, { secretName }: Database): Promise<string> {
-  const args = ['get', 'secret', secretName, `--namespace=${namespace}`, '--output=jsonpath={.data.password}'];
-  return Buffer.from(await kubectl.run(args), 'base64').toString();
+async function passwordOf({ session: { cluster, namespace } }: Server, { secretName }: Database): Promise<string> {
+  const [secret] = await cluster.find([secretCalled(secretName, namespace)]);
+  if (secret?.data?.password === undefined) {
+    throw new InputError(`the Secret ${secretName} has no password yet: wait until status shows the database as done`);
+  }
+  return Buffer.from(secret.data.password, 'base64').toString();
 }

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { escapeForHelm } from '../lib/core/manifest/helm-template';
-import { ROOT, Row, inFolder, median, writeWorkloads } from './measure';
+import { ROOT, Row, inFolder, median, writeProgram } from './measure';
 import { checkSameObjects } from './same-objects';
 
 const CONDA_PREFIX = join(ROOT, 'node_modules', '.cache', 'conda-helm');
@@ -32,7 +32,7 @@ export function rows(sizes = [AIM]): Row[] {
 
 function compare(folder: string, helm: string, { workloads, runs, limit }: Size): Row {
   const [chart, ourFile, helmFile] = ['chart', 'bench.k8s.yaml', 'helm.yaml'].map((name) => join(folder, name));
-  const program = writeWorkloads(folder);
+  const program = writeProgram(folder, 'workloads');
   const runOurs = () => seconds([process.execPath, program, String(workloads)], '/dev/null');
   const runHelm = () => seconds([helm, 'template', 'bench', chart, '--namespace', 'bench'], helmFile);
   const pairs = Array.from({ length: runs }, (_, run) => {

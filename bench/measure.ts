@@ -30,10 +30,10 @@ export function inFolder<T>(work: (folder: string) => T): T {
   }
 }
 
-/** Compiles `workloads.ts`, so that no TypeScript compiler is measured. Returns the path of the program. */
-export function writeWorkloads(folder: string): string {
-  const source = readFileSync(join(__dirname, 'workloads.ts'), 'utf8').replace('\'../lib\'', '\'cdk8s-patterns\'');
-  const program = join(folder, 'workloads.js');
+/** Compiles a program of this folder, so that no TypeScript compiler is measured. Returns its path. */
+export function writeProgram(folder: string, name: string): string {
+  const source = readFileSync(join(__dirname, `${name}.ts`), 'utf8').replace('\'../lib\'', '\'cdk8s-patterns\'');
+  const program = join(folder, `${name}.js`);
   writeFileSync(program, transpile(source, { module: ModuleKind.CommonJS, target: ScriptTarget.ES2020 }));
   return program;
 }

@@ -40,17 +40,25 @@ const bundle = (entry) => build({
   bundle: true,
   platform: 'node',
   target: 'node26',
-  external: Object.keys(own.peerDependencies),
+  external: [...Object.keys(own.peerDependencies), 'esbuild'],
   plugins: [keepPaths(entry)],
   metafile: true,
   write: false,
   allowOverwrite: true,
 });
 
+/** Node.js caches the compiled code only of those files that are loaded after the cache is enabled. */
+function writeProgram(path, text) {
+  writeFileSync(join(dirname(path), 'program.js'), text.replace(/.*\n/, ''));
+  const start = '#!/usr/bin/env node\nrequire("module").enableCompileCache();\nrequire("./program.js");\n';
+  writeFileSync(path, start, { mode: 0o755 });
+}
+
 function writeLicences(folders) {
   const licences = folders.map((folder) => {
     const { name, version, license } = readPackage(folder);
-    return `${name} ${version} (${license})\n\n${readFileSync(join(folder, 'LICENSE'), 'utf8')}`;
+    const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
+    return `${name} ${version} (${license})\n\n${readFileSync(join(folder, file), 'utf8')}`;
   });
   writeFileSync('build/THIRD-PARTY-LICENSES.txt', licences.join('\n\n'));
 }
@@ -68,7 +76,7 @@ const entries = [...Object.values(own.bin ?? {}), ...Object.values(own.exports).
 const results = await Promise.all([...new Set(entries)].map(bundle));
 readdirSync('build', { recursive: true }).filter((file) => file.endsWith('.js')).forEach((file) => rmSync(join('build', file)));
 for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
-  writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  (text.startsWith('#!') ? writeProgram : writeFileSync)(path, text);
 }
 
 const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));

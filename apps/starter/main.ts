@@ -1,9 +1,9 @@
 import { Duration, Size } from 'cdk8s';
 import {
-  AppSecret, DatabaseEngine, EnvFrom, Health, KeyValueEngine, KeyValueStore, Migration, PostgresVersion, ProgramProps,
-  ReplicatedDatabase, ScheduledJob, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
+  AppSecret, DatabaseEngine, EnvFrom, Health, KeyValueEngine, KeyValueStore, Migration, PostgresVersion,
+  type ProgramProps, ReplicatedDatabase, ScheduledJob, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
 } from '../../lib';
-import { StageValues, synthesize } from './stages';
+import { type StageValues, synthesize } from './stages.ts';
 
 // Declares the app for one stage. stages.ts has the values of each stage, and the facts of your cluster.
 function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {

@@ -1,7 +1,7 @@
 import { ApiObject, App, Chart, Size } from 'cdk8s';
 import {
-  AppSecret, BackupStore, ClusterProfile, Expose, IngressController, MemberStorage, Metrics, PatternApp,
-  PatternDefaults, Peer, ReplicatedWorkloadOptions, ServerTls, Stage, StorageClass, Tls,
+  AppSecret, BackupStore, ClusterProfile, Expose, IngressController, type MemberStorage, Metrics, PatternApp,
+  PatternDefaults, Peer, type ReplicatedWorkloadOptions, ServerTls, Stage, StorageClass, Tls,
 } from '../../lib';
 
 // The production cluster, with its ingress controller. Check that it enforces NetworkPolicies.

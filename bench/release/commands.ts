@@ -1,7 +1,7 @@
 import { spawnSync } from 'child_process';
 import { median, print } from '../measure';
 
-const AIM = 4;
+const AIM = 2.5;
 const ROUNDS = 11;
 /** Each command of a stage, with the one of kubectl that comes closest. */
 const PAIRS: [ours: string[], plain: string[]][] = [

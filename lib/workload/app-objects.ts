@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { Slot } from '../core';
-import { isEmitted } from '../core/manifest';
+import { WarningReview, isEmitted } from '../core/manifest';
 import { GeneratedSecret, GeneratedSecrets } from './generated-secrets';
 
 const OBJECTS = new Slot<AppObjects>('app-objects');
@@ -24,12 +24,13 @@ export class AppObjects {
   private isComplete = false;
 
   private constructor(private readonly root: IConstruct) {
-    root.node.addValidation({
-      validate: () => {
-        [this.index, this.isComplete] = [undefined, true];
-        return [];
-      },
-    });
+    const renew = (): string[] => {
+      [this.index, this.isComplete] = [undefined, true];
+      return [];
+    };
+    // the review renders all objects, before any other validation
+    WarningReview.beforeEachStep(root, renew);
+    root.node.addValidation({ validate: renew });
   }
 
   /** Returns the search for one namespace. A `Secret` can also be the ExternalSecret or SealedSecret that creates it. */

@@ -48,6 +48,10 @@ export function checkTimeZone(check: Check, prop: string, zone: string): void {
 }
 
 function isKnown(timeZone: string): boolean {
+  // the default, for which loading the database of zones would take a tenth of a synthesis
+  if (timeZone === 'Etc/UTC') {
+    return true;
+  }
   try {
     const { timeZone: known } = new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions();
     // Kubernetes looks up zones as files, so names are case-sensitive

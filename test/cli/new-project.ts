@@ -29,20 +29,21 @@ export function stagesOf(project: Project, env: object = {}): { [stage: string]:
   const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
   function load(name: string): unknown {
     if (!name.startsWith('./')) return name === 'cdk8s-patterns' ? library : jest.requireActual(name);
-    const code = ts.transpile(project[`${name.slice(2)}.ts`].replace('app.synth()', 'apps.push(app)'), options);
+    const code = ts.transpile(project[name.slice(2)].replace('app.synth()', 'apps.push(app)'), options);
     const exports = {};
     new Function('require', 'exports', 'apps', 'process', code)(load, exports, apps, { env });
     return exports;
   }
-  load('./main');
+  load('./main.ts');
   return Object.fromEntries(apps.map((app) => [app.outdir.replace('dist/', ''), objectsOf(app)]));
 }
 
 /** Returns the errors of the compiler, each as `main.ts:12 message`. */
 export function typeErrorsOf(projects: Project[]): string[] {
   const sources = new Map(projects.flatMap((project, i) => ['main', 'stages'].map((name): [string, string] => [
-    join(__dirname, `${i}-${name}.ts`),
-    project[`${name}.ts`].replace('\'cdk8s-patterns\'', '\'../../lib\'').replace('./stages', `./${i}-stages`),
+    join(__dirname, `${i}-${name}.mts`),
+    project[`${name}.ts`].replace('\'cdk8s-patterns\'', '\'../../lib/index.ts\'')
+      .replace('./stages.ts', `./${i}-stages.mts`),
   ])));
   const { compilerOptions } = JSON.parse(projects[0]['tsconfig.json']);
   const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, __dirname);
@@ -51,7 +52,7 @@ export function typeErrorsOf(projects: Project[]): string[] {
   host.fileExists = (file) => sources.has(file) || ts.sys.fileExists(file);
   const compiled = ts.createProgram([...sources.keys()], options, host);
   return [...sources.keys()].flatMap((path) => compiled.getSemanticDiagnostics(compiled.getSourceFile(path)))
-    .map(({ file, start, messageText }) => `${file!.fileName.replace(/.*\d-/, '')}:`
+    .map(({ file, start, messageText }) => `${file!.fileName.replace(/.*\d-(\w+)\.m/, '$1.')}:`
       + `${file!.getLineAndCharacterOfPosition(start!).line + 1} `
       + `${ts.flattenDiagnosticMessageText(messageText, '\n')}`);
 }

@@ -86,6 +86,24 @@ describe('synth', () => {
     }, { NO_COLOR: '1' })).toMatchObject({ status: 0, lines: ['1 2 3'] });
   });
 
+  testIfFull('runs a module with Node.js alone, and reports its mistakes at their lines', () => {
+    const files = {
+      'package.json': '{ "type": "module" }',
+      'main.ts': 'import { type A, a } from \'./a.ts\';\nconsole.error(await a satisfies A);\nthrow new Error("mistake");',
+      'a.ts': 'export type A = string;\nexport const a: A = typeof require;',
+    };
+
+    expect(synth(files)).toMatchObject({ status: 1, lines: ['undefined', 'main.ts:3: error: mistake', expect.anything()] });
+  });
+
+  testIfFull('runs what Node.js can\'t, in a project that has esbuild', () => {
+    expect(synth({
+      'package.json': '{ "type": "module", "devDependencies": { "esbuild": "*" } }',
+      'main.ts': 'import { A } from \'./a\'; console.error(A[0]);',
+      'a.ts': 'export enum A { FIRST }',
+    })).toMatchObject({ status: 0, lines: ['FIRST'] });
+  });
+
   test('deletes nothing without a program', async () => {
     expect(await invoke('synth', 'missing.ts'))
       .toMatchObject({ code: 2, stderr: expect.stringContaining('\'missing.ts\' doesn\'t exist') });

@@ -3,6 +3,7 @@ export * from './claims';
 export * from './command-line';
 export * from './for-terminal';
 export * from './kube-object';
+export * from './label-index';
 export * from './label-selector';
 export * from './library-containers';
 export * from './library-mark';

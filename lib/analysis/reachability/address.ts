@@ -1,4 +1,5 @@
-import { BlockList, isIP } from 'net';
+import { isIP } from 'net';
+import { parse } from 'ipaddr.js';
 
 /** Whether a CIDR block contains an address. A malformed block contains none. */
 export function blockContains(cidr: string, address: string): boolean {
@@ -7,10 +8,7 @@ export function blockContains(cidr: string, address: string): boolean {
   if (family === 0 || family !== isIP(address) || Number(prefix) > (family === 4 ? 32 : 128)) {
     return false;
   }
-  const type = family === 4 ? 'ipv4' : 'ipv6';
-  const block = new BlockList();
-  block.addSubnet(first, Number(prefix), type);
-  return block.check(address, type);
+  return parse(address).match(parse(first), Number(prefix));
 }
 
 /** Whether a host name matches a pattern, in which `*` matches within one label, and a leading `**.` one or more labels. */

@@ -1,7 +1,7 @@
 import type { Endpoint, EndpointPort } from './endpoint';
 import { Network, decide, peerMatches, reaches } from './network';
 import { DIRECTIONS, Direction, NAMESPACE_NAME, Rule, RulePeer } from './policy';
-import { exampleLabels, formatSelector } from './selector';
+import { exampleLabels, formatSelector, requiredLabels } from './selector';
 
 /** Traffic that a rule allows, and that no policy denies. */
 export interface Flow {
@@ -18,16 +18,20 @@ export const ALL_PORTS = 0;
  * but have no flows, because the manifests don't show that they communicate.
  */
 export function flowsOf(network: Network): Flow[] {
+  // many rules have the same peer, such as the namespace of an ingress controller
+  const known = new Map<string, Endpoint[]>();
+  const othersOf = ({ peers }: Rule): Endpoint[] =>
+    peers.flatMap((peer) => known.getOrInsertComputed(JSON.stringify(peer), () => endpointsOf(network, peer)));
   const flows = network.pods.flatMap((pod) => DIRECTIONS.flatMap((direction) => network.policiesOf(pod).flatMap((policy) =>
-    policy[direction].filter(({ denies }) => !denies).flatMap((rule) => flowsOfRule(network, pod, direction, rule)))));
+    policy[direction].filter(({ denies }) => !denies).flatMap((rule) => flowsOfRule(network, pod, direction, rule, othersOf(rule))))));
   const unique = new Map(flows.map((flow) => [JSON.stringify([flow.from.id, flow.to.id, flow.port.port, flow.port.protocol]), flow]));
   return [...unique].sort(([a], [b]) => a < b ? -1 : 1).map(([, flow]) => flow);
 }
 
-function flowsOfRule(network: Network, pod: Endpoint, direction: Direction, rule: Rule): Flow[] {
+function flowsOfRule(network: Network, pod: Endpoint, direction: Direction, rule: Rule, others: Endpoint[]): Flow[] {
   // without the other rules of the pod
   const alone: Network = { ...network, policiesOf: () => [{ ...network.policiesOf(pod)[0], isolates: [direction], [direction]: [rule] }] };
-  return rule.peers.flatMap((peer) => endpointsOf(network, peer)).flatMap((other) => {
+  return others.flatMap((other) => {
     const [from, to] = direction === 'egress' ? [pod, other] : [other, pod];
     return candidatePorts(rule, to).filter((port) => decide(alone, direction, from, to, port) !== 'denied' && reaches(network, from, to, port))
       .map((port) => ({ from, to, port }));
@@ -54,7 +58,8 @@ function endpointsOf(network: Network, peer: RulePeer): Endpoint[] {
     case 'entity':
       return [{ id: peer.entity, entities: [peer.entity] }];
     case 'pods': {
-      const known = network.pods.filter((pod) => peerMatches(network, peer, pod));
+      const known = network.podIndex.candidates(requiredLabels(peer.pods))
+        .filter((pod) => peerMatches(network, peer, pod));
       const namespaceLabels = exampleLabels(peer.namespaces);
       const namespace = namespaceLabels[NAMESPACE_NAME] || formatSelector(peer.namespaces) || '*';
       return known.length > 0 ? known : [{ id: `${namespace}/${formatSelector(peer.pods) || '*'}`, namespace, namespaceLabels, labels: exampleLabels(peer.pods) }];

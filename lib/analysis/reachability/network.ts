@@ -1,8 +1,9 @@
+import { LabelIndex } from '../objects';
 import { blockContains, nameMatches } from './address';
 import { readCiliumPolicy } from './cilium-policy';
 import { Endpoint, EndpointPort, podsOf } from './endpoint';
 import { Direction, NAMESPACE_NAME, Policy, PolicySpec, RulePeer, RulePort, readFqdnPolicy, readNetworkPolicy } from './policy';
-import { LabelSet, itemsOf, meets } from './selector';
+import { LabelSet, itemsOf, meets, requiredLabels } from './selector';
 
 /** The points in which network plugins differ. */
 export interface PluginBehaviour {
@@ -39,6 +40,7 @@ export interface NetworkOptions {
 export interface Network {
   readonly plugin: PluginBehaviour;
   readonly pods: Endpoint[];
+  readonly podIndex: LabelIndex<Endpoint>;
   /** The labels of the Namespace objects. */
   readonly namespaces: ReadonlyMap<string, LabelSet>;
   /** The manifests of the Services in each namespace. */
@@ -61,19 +63,26 @@ const READERS = new Map<string, (spec: any, namespace: string) => PolicySpec>([
 export function networkOf(manifests: readonly any[], { plugin = PLUGINS.standard, namespace = 'default', pods = [] }: NetworkOptions = {}): Network {
   const objects = itemsOf(manifests).filter(({ apiVersion }) => typeof apiVersion === 'string');
   const policies = objects.flatMap((object) => readPolicies(object, object.metadata?.namespace ?? namespace));
-  const selecting = new WeakMap<Endpoint, Policy[]>();
+  const all = [...podsOf(objects, namespace), ...pods];
+  const podIndex = new LabelIndex(all, ({ labels }) => labels);
   return {
     plugin,
-    pods: [...podsOf(objects, namespace), ...pods],
+    pods: all,
+    podIndex,
     namespaces: new Map(objects.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => [metadata?.name, metadata?.labels ?? {}])),
     services: servicesOf(objects, namespace),
-    policiesOf: (pod) => {
-      if (!selecting.has(pod)) {
-        selecting.set(pod, policies.filter((policy) => policy.namespace === pod.namespace && meets(pod.labels ?? {}, policy.pods)));
-      }
-      return selecting.get(pod)!;
-    },
+    policiesOf: searchIn(policies, podIndex),
   };
+}
+
+/** Files each policy under the rarest label that it requires, and tries only those under the labels of a pod. */
+function searchIn(policies: Policy[], podIndex: LabelIndex<Endpoint>): Network['policiesOf'] {
+  const filed = Map.groupBy(policies.keys(), (i) => podIndex.rarestOf(requiredLabels(policies[i].pods))?.join('='));
+  const selecting = new WeakMap<Endpoint, Policy[]>();
+  return (pod) => selecting.getOrInsertComputed(pod, ({ namespace, labels = {} }) =>
+    [undefined, ...Object.entries(labels).map((label) => label.join('='))].flatMap((label) => filed.get(label) ?? [])
+      .sort((a, b) => a - b).map((i) => policies[i])
+      .filter((policy) => policy.namespace === namespace && meets(labels, policy.pods)));
 }
 
 /** Whether the policies at both ends allow a connection. */
@@ -137,12 +146,8 @@ function portMatches(rule: RulePort, { port, protocol = 'TCP' }: EndpointPort, n
 }
 
 function servicesOf(objects: any[], defaultNamespace: string): Map<string, any[]> {
-  const services = new Map<string, any[]>();
-  for (const service of objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service')) {
-    const namespace = service.metadata?.namespace ?? defaultNamespace;
-    (services.get(namespace) ?? services.set(namespace, []).get(namespace)!).push(service);
-  }
-  return services;
+  const services = objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service');
+  return Map.groupBy(services, ({ metadata }) => metadata?.namespace ?? defaultNamespace);
 }
 
 function readPolicies({ apiVersion, kind, metadata, spec, specs }: any, namespace: string): Policy[] {

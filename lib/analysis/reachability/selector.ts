@@ -1,4 +1,4 @@
-import { selects } from '../objects';
+import { Label, selects } from '../objects';
 
 /** The labels of a pod or a namespace. */
 export interface LabelSet {
@@ -28,6 +28,12 @@ export function requirementsOf(selector: any): Requirement[] {
 /** Whether the labels meet all requirements. */
 export function meets(labels: LabelSet, requirements: Requirement[]): boolean {
   return selects({ matchExpressions: requirements }, labels);
+}
+
+/** Returns the labels without which the requirements can't be met. */
+export function requiredLabels(requirements: Requirement[]): Label[] {
+  return requirements.filter(({ operator, values }) => operator === 'In' && values.length === 1)
+    .map(({ key, values }) => [key, values[0]]);
 }
 
 /** Returns the fewest labels that meet the requirements. */

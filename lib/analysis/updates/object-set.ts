@@ -1,4 +1,4 @@
-import { KubeObject, podTemplateOf, typeOf } from '../objects';
+import { KubeObject, LabelIndex, podTemplateOf, typeOf } from '../objects';
 
 const CLUSTER_SCOPED = new Set([
   'APIService', 'ClusterRole', 'ClusterRoleBinding', 'CSIDriver', 'CustomResourceDefinition', 'GatewayClass', 'IngressClass', 'Namespace', 'Node',
@@ -28,6 +28,7 @@ export class ObjectSet {
   public readonly workloads: KubeObject[];
   private readonly byId: Map<string, KubeObject>;
   private readonly byType = new Map<string, KubeObject[]>();
+  private byPodLabel?: LabelIndex<KubeObject>;
 
   constructor(public readonly all: KubeObject[]) {
     this.byId = new Map(all.map((object) => [idOf(object), object]));
@@ -50,7 +51,10 @@ export class ObjectSet {
   /** Returns the workloads whose pods a Service selects. */
   public behind(service: KubeObject): KubeObject[] {
     const selector = Object.entries(service.spec?.selector ?? {});
-    return selector.length === 0 ? [] : this.workloads.filter((workload) => namespaceOf(workload) === namespaceOf(service)
-      && selector.every(([key, value]) => (workload.spec.template ?? workload).metadata?.labels?.[key] === value));
+    const labelsOf = (workload: KubeObject): any => (workload.spec.template ?? workload).metadata?.labels;
+    this.byPodLabel ??= new LabelIndex(this.workloads, labelsOf);
+    return selector.length === 0 ? [] : this.byPodLabel.candidates(selector)
+      .filter((workload) => namespaceOf(workload) === namespaceOf(service))
+      .filter((workload) => selector.every(([key, value]) => labelsOf(workload)?.[key] === value));
   }
 }

@@ -24,9 +24,9 @@ const integer = defineScalarTag<number>('tag:yaml.org,2002:int', {
     text.includes(':') ? NOT_RESOLVED : intYaml11Tag.resolve(text.replace(/^0o(?=\d)/, '0'), ...rest),
 });
 const SCHEMA = CORE_SCHEMA.withTags(boolYaml11Tag, integer, mergeTag);
-/** Before each `---`, and between JSON objects that follow each other, as jq prints them. */
-const BOUNDARY = /(?<=\n)(?=---(?:[\s#]|$))|(?<=\}\r?\n)(?=\{\s*")/;
-const SEPARATOR = /^---[ \t]*(?:#.*)?\r?(\n|$)\ufeff?/;
+/** The end of the line before each `---`, and between JSON objects that follow each other, as jq prints them. */
+const BOUNDARY = /\n(?:(?=---(?:[\s#]|$))|(?=\{\s*")(?<=\}\r?\n))/;
+const SEPARATOR = /^---[ \t]*(?:#.*)?\r?\n\ufeff?/;
 const CONTENT = /^(?!%)[ \t]*[^\s#]/m;
 /** Each repair reads the document again. */
 const MAX_REPAIRED_CHARACTERS = 8 * 1024 ** 2;
@@ -39,8 +39,8 @@ export function notRendered(place: string): InputError {
 /** Parses one document at a time, because the parser needs many times its size. Errors show no content. */
 export function* documentsIn(text: string, file: string): Generator<RawDocument> {
   let firstLine = 1;
-  for (const part of text.split(BOUNDARY)) {
-    const source = part.replace(SEPARATOR, '$1');
+  for (const part of text.replace(/\n$/, '').split(BOUNDARY)) {
+    const source = `${part}\n`.replace(SEPARATOR, '\n');
     const line = firstLine + lineBreaks(source.slice(0, source.search(CONTENT)));
     checkLength(source, `${file}:${line}`);
     try {
@@ -48,7 +48,7 @@ export function* documentsIn(text: string, file: string): Generator<RawDocument>
     } catch (error) {
       throw error instanceof YAMLException ? described(error, `${file}:${firstLine + error.mark!.line}`, text) : error;
     }
-    firstLine += lineBreaks(part);
+    firstLine += lineBreaks(source);
   }
 }
 
@@ -94,5 +94,5 @@ function described({ reason }: YAMLException, place: string, text: string): Inpu
 }
 
 function lineBreaks(text: string): number {
-  return text.length - text.replaceAll('\n', '').length;
+  return text.match(/\n/g)?.length ?? 0;
 }

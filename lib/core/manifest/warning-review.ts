@@ -18,7 +18,14 @@ export class WarningReview {
     REVIEW.ensure(root, () => new WarningReview(root)).warnings.areComplete = false;
   }
 
+  /** Calls a function whenever the review has to assume that constructs were added since its last step. */
+  public static beforeEachStep(scope: IConstruct, listener: () => void): void {
+    const { root } = scope.node;
+    REVIEW.ensure(root, () => new WarningReview(root)).listeners.push(listener);
+  }
+
   private readonly warnings: Warnings;
+  private readonly listeners: (() => void)[] = [];
   /** The number of constructs at the last review. */
   private size = 0;
 
@@ -42,7 +49,9 @@ export class WarningReview {
     }
     this.size = constructs.length;
     this.warnings.areComplete = false;
+    this.listeners.forEach((listener) => listener());
     constructs.slice(1).forEach(({ node }) => node.validate());
+    this.listeners.forEach((listener) => listener());
     const objects = constructs.filter(isEmitted) as ApiObject[];
     // an object that can't be rendered fails the synthesis later, after the errors of the validations
     this.warnings.areComplete = objects.map((object) => attempt(() => object.toJson())).every(({ isValid }) => isValid);

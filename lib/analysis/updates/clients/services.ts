@@ -9,6 +9,14 @@ export interface Backend {
   readonly port: EndpointPort;
 }
 
+/** A Service that a setting names. */
+export interface NamedService {
+  readonly service: KubeObject;
+  readonly port?: number;
+}
+
+/** By namespace and text: many pods mount the same large files. */
+const NAMED = new WeakMap<ObjectSet, Map<string, Map<string, NamedService[]>>>();
 /** Labels that controllers add to running pods, so that no template has them. */
 const RUN_TIME_LABEL = /role$|pod-name$|pod-index$|template-hash$|active$/i;
 /** A host with an optional port, and what precedes it in a URL. The bounds keep the search linear. */
@@ -23,7 +31,8 @@ export function backendsOf(service: KubeObject, network: Network, wanted?: unkno
   const listed = mapsIn(service.spec.ports).filter(({ name, port }) => wanted === undefined || wanted === name || wanted === port);
   const ports = listed.length === 0 && (externalName || clusterIP === 'None') ? [{ port: Number(wanted) || 0 }] : listed;
   const labels = Object.entries(selector ?? {});
-  const local = network.pods.filter((pod) => pod.namespace === namespaceOf(service) && !pod.manifest.kind.endsWith('Job'));
+  const local = network.podIndex.candidates(labels.filter(([key]) => !RUN_TIME_LABEL.test(key)))
+    .filter((pod) => pod.namespace === namespaceOf(service) && !pod.manifest.kind.endsWith('Job'));
   const exact = local.filter((pod) => labels.every(([key, value]) => pod.labels![key] === value));
   const selected = exact.length > 0 ? exact : local.filter((pod) => labels.some(([key]) => key in pod.labels!)
     && labels.every(([key, value]) => key in pod.labels! ? pod.labels![key] === value : RUN_TIME_LABEL.test(key)));
@@ -34,9 +43,14 @@ export function backendsOf(service: KubeObject, network: Network, wanted?: unkno
 }
 
 /** Returns the Services that a setting names as a host. A word that only equals the name of a Service isn't enough. */
-export function servicesIn(text: string, namespace: string, objects: ObjectSet): { service: KubeObject; port?: number }[] {
+export function servicesIn(text: string, namespace: string, objects: ObjectSet): NamedService[] {
+  return NAMED.getOrInsertComputed(objects, () => new Map()).getOrInsertComputed(namespace, () => new Map())
+    .getOrInsertComputed(text, () => search(text, namespace, objects));
+}
+
+function search(text: string, namespace: string, objects: ObjectSet): NamedService[] {
   const active = text.replace(/^[ \t]*#.*/gm, '');
-  const found = new Map<string, { service: KubeObject; port?: number }>();
+  const found = new Map<string, NamedService>();
   for (const { 0: whole, 1: inUrl, 2: host, 3: port, index } of active.matchAll(ADDRESS)) {
     const service = resolve(host, namespace, objects);
     const isScheme = active.startsWith('://', index! + whole.length);

@@ -23,7 +23,7 @@ export const SCRIPTS = ['bin/development', 'bin/production', 'bin/preview'];
 
 const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
 const PROGRAMS = ['main.ts', 'stages.ts'];
-const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.js', 'package.json', 'tsconfig.json'];
+const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.cjs', 'package.json', 'tsconfig.json'];
 const IGNORED = `dist/
 node_modules/
 ${PERSONAL_FILE}
@@ -45,8 +45,9 @@ ${PERSONAL_FILE}
 `;
 /** The classes and types in the programs that aren't the library's. */
 const OF_OTHERS = ['ApiObject', 'App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
-/** A class whose member or constructor is used, or a type. */
-const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()|(?<=: |& |<)[A-Z][a-z]\w+(?= [={&}]|[;,])/g;
+/** A class whose member or constructor is used. */
+const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()/g;
+const NAME_OF_TYPE = /(?<=: |& |<)[A-Z][a-z]\w+(?= [={&}]|[;,])/g;
 
 /** Returns the files of a project. */
 export function filesOf({ name, image, library, variants }: Project): Files {
@@ -88,8 +89,11 @@ function paragraphWith(name: string): RegExp {
 
 /** Also imports the classes that only comments name, so that their code can be pasted. */
 function withImports(program: string): string {
-  const used = program.match(NAME_OF_CLASS)!.filter((name) => !OF_OTHERS.includes(name));
-  const lines = `${[...new Set(used)].sort().join(', ')},`.match(/\w.{0,116},/g)!;
+  const namesOf = (pattern: RegExp): Set<string> => new Set(program.match(pattern)).difference(new Set(OF_OTHERS));
+  const classes = namesOf(NAME_OF_CLASS);
+  // Node.js removes only those types that have the keyword
+  const names = [...classes.union(namesOf(NAME_OF_TYPE))].sort().map((one) => classes.has(one) ? one : `type ${one}`);
+  const lines = `${names.join(', ')},`.match(/\w.{0,116},/g)!;
   const imports = `import {\n  ${lines.join('\n  ')}\n} from 'cdk8s-patterns';`;
   return replaced(program, /^import \{\n[^]*?;$/m, imports);
 }

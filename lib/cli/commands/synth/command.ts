@@ -4,8 +4,7 @@ import { createRequire } from 'module';
 import { join, resolve } from 'path';
 import { Command, ExitCode, InputError, STAGE_OPTIONS } from '../../terminal';
 import { describeMistakes } from './mistakes';
-import { resolveAsTypeScript, runAsMain } from './resolution';
-import { Transpiler } from './transpiler';
+import { loaderOf } from './program';
 
 const OUTPUT = 'dist';
 /** Enough to reach the user's code from the deepest check. */
@@ -15,8 +14,8 @@ const STACK_FRAMES = 100;
 export const command: Command = {
   usage: ['[FILE]'],
   details: `FILE defaults to main.ts. Like cdk8s synth, the command first deletes ${OUTPUT}/. With the variable `
-    + 'CDK8S_OUTDIR, it writes to that folder, and deletes nothing. It needs esbuild in the project, and checks the '
-    + 'types only if the program fails.',
+    + 'CDK8S_OUTDIR, it writes to that folder, and deletes nothing. It checks the types only '
+    + 'if the program fails.',
   options: STAGE_OPTIONS,
   async run(invocation) {
     const { args: [file = 'main.ts', ...more], options, warn } = invocation;
@@ -33,21 +32,19 @@ export const command: Command = {
     if (!existsSync(file)) {
       throw new InputError(`'${file}' doesn't exist: run the command in the project's folder, or name the program`);
     }
-    const load = createRequire(resolve(file));
-    const transpiler = new Transpiler(load);
-    resolveAsTypeScript(load);
+    const load = loaderOf(resolve(file));
     if (!process.env.CDK8S_OUTDIR) {
       rmSync(OUTPUT, { recursive: true, force: true });
       process.env.CDK8S_OUTDIR = OUTPUT;
     }
     Error.stackTraceLimit = STACK_FRAMES;
     try {
-      runAsMain(resolve(file));
+      await load();
       return ExitCode.OK;
     } catch (error) {
-      const mistakes = describeMistakes(error instanceof Error ? error : new Error(String(error)), transpiler);
+      const mistakes = describeMistakes(error instanceof Error ? error : new Error(String(error)));
       // the compiler names the line of a wrong value, and the library only the construct that uses it
-      [...typeErrors(load), ...mistakes].forEach((line) => warn(line));
+      [...typeErrors(createRequire(resolve(file))), ...mistakes].forEach((line) => warn(line));
       return ExitCode.FAILED;
     }
   },

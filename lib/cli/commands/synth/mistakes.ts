@@ -1,7 +1,7 @@
 import { readFileSync } from 'fs';
 import { isAbsolute, relative, resolve } from 'path';
+import { fileURLToPath } from 'url';
 import { PACKAGE_FOLDER } from '../../system';
-import type { Transpiler } from './transpiler';
 
 /** A line of a user's file. */
 interface Place {
@@ -17,12 +17,12 @@ const HEADING = 'Validation failed with the following errors:';
 const OF_LIBRARY = ['build', 'lib'].map((folder) => resolve(PACKAGE_FOLDER, folder));
 
 /** Returns the report of an error: each problem with its place in the user's files, and the code there. */
-export function describeMistakes(error: Error, transpiler: Transpiler): string[] {
-  const placesOf = (one: Error): Place[] => placesIn(transpiler.stackOf(one));
+export function describeMistakes(error: Error): string[] {
+  const placesOf = (one: Error): Place[] => placesIn(one.stack ?? '');
   const frames = placesOf(error);
   // other errors are bugs of a dependency, whose stack is needed
   if (error.name !== 'Error' && !(frames[0] && isOfUser(frames[0]))) {
-    return transpiler.stackOf(error).split('\n');
+    return (error.stack ?? error.message).split('\n');
   }
   const problems = error.message.split('\n').map((line) => line.trim()).filter((line) => line && line !== HEADING);
   const places = problems.map((problem) => placesOf(originOf(problem, error) ?? error).find(isOfUser));
@@ -49,7 +49,8 @@ function originOf(problem: string, error: object): Error | undefined {
 function placesIn(stack: string): Place[] {
   return stack.split('\n').flatMap((text) => {
     const [, file, line] = FRAME.exec(text) ?? [];
-    return file === undefined ? [] : [{ file, line: Number(line) }];
+    return file === undefined ? []
+      : { file: file.startsWith('file:') ? fileURLToPath(file) : file, line: Number(line) };
   });
 }
 

@@ -3,6 +3,7 @@ import { once } from 'events';
 import { chmodSync, existsSync, readFileSync, statSync } from 'fs';
 import { dirname, join } from 'path';
 import { ClusterReader, Kubectl } from '../../lib/cli/cluster';
+import { patiently } from '../../lib/cli/releases/patience';
 import { Waiting } from '../../lib/cli/system';
 import { folderWith } from './invoke';
 
@@ -144,6 +145,12 @@ describe('a read through the proxy', () => {
     const { cluster } = await aCluster({ '/api/v1/namespaces/shop/secrets/keys': [[code, body]] });
 
     await expect(cluster.findPermitted([SECRET], 'shop')).rejects.toThrow(`can't be read: ${body || code}`);
+  });
+
+  test('is repeated by a deploy while the API server is down', async () => {
+    const { cluster } = await aCluster({ [PODS]: [[500, 'connection refused'], listOf('a')] });
+
+    expect(await patiently(() => cluster.list(['Pod'], 'shop'), new AbortController().signal)).toHaveLength(1);
   });
 
   test('waits while the API server has too many requests', async () => {

@@ -4,6 +4,7 @@ export * from './kubectl';
 export * from './live-objects';
 export * from './names';
 export * from './reader';
+export * from './request-error';
 export * from './secret-store';
 export * from './session';
 export * from './stages/emptying';

@@ -8,6 +8,7 @@ import { CommandOption, InputError } from '../terminal';
 import { ApiProxy } from './api/proxy';
 import { messagesIn } from './kubectl-messages';
 import { withoutPreferences } from './kuberc';
+import { RequestError } from './request-error';
 
 const NO_CONTEXT = /current-context must exist/;
 const NAMESPACE_OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
@@ -54,7 +55,7 @@ export class Kubectl {
     const fatal = errors.filter((line) => !options.harmless?.test(line));
     if (fatal.length > 0) {
       // a program in a pod ends with its reason
-      throw new InputError(`kubectl ${verbOf(args)} failed: ${verbOf(args) === 'exec' ? fatal.slice(-2).join(' ') : listed(fatal)}`);
+      throw new RequestError(`kubectl ${verbOf(args)} failed: ${verbOf(args) === 'exec' ? fatal.slice(-2).join(' ') : listed(fatal)}`);
     }
     return stdout;
   }
@@ -67,8 +68,9 @@ export class Kubectl {
       return errors;
     };
     const { code, stdout, stderr } = await run(this.program, [...this.flags, ...args], { ...options, env: this.env, onPause: show })
-      .catch((error) => Promise.reject(new InputError(error.code === 'ENOENT'
-        ? `${this.program} was not found: install it, or add its folder to PATH` : `kubectl ${verbOf(args)} failed: ${error.message}`)));
+      .catch((error) => Promise.reject(error.code === 'ENOENT'
+        ? new InputError(`${this.program} was not found: install it, or add its folder to PATH`)
+        : new RequestError(`kubectl ${verbOf(args)} failed: ${error.message}`)));
     // a process that was killed has written no error
     const errors = show(stderr, code > 0);
     return { stdout, errors: code !== 0 && errors.length === 0 ? ['no response'] : errors };

@@ -1,11 +1,11 @@
 import { text } from 'stream/consumers';
 import { KubeObject, containersOf, groupOf } from '../../analysis/objects';
 import { listed } from '../../analysis/updates';
-import { InputError } from '../terminal';
 import { KubectlReads } from './api/kubectl-reads';
 import { ProxyReads } from './api/proxy-reads';
 import { Answer, ApiResource, ListOptions, PodLogOptions, Reads, resourcesIn } from './api/reads';
 import type { Kubectl } from './kubectl';
+import { RequestError } from './request-error';
 
 export type { PodLogOptions };
 
@@ -51,7 +51,7 @@ export class ClusterReader {
     const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(refusal) ?? [];
     const found = this.known.find((one) => resourceOf({ ...one, kind: one.plural }) === plural);
     if (found === undefined) {
-      throw new InputError(`the cluster can't be read: ${refusal}`);
+      throw new RequestError(`the cluster can't be read: ${refusal}`);
     }
     return resourceOf(found);
   }
@@ -129,7 +129,7 @@ async function readsOf(kubectl: Kubectl): Promise<Reads> {
 
 function complete({ objects, refusals }: Answer): KubeObject[] {
   if (refusals.length > 0) {
-    throw new InputError(`the cluster can't be read: ${listed(refusals)}`);
+    throw new RequestError(`the cluster can't be read: ${listed(refusals)}`);
   }
   return objects;
 }

@@ -1,8 +1,8 @@
 import { text } from 'stream/consumers';
 import { groupOf } from '../../../analysis/objects';
 import { RunOptions, exitOf } from '../../system';
-import { InputError } from '../../terminal';
 import type { Kubectl } from '../kubectl';
+import { RequestError } from '../request-error';
 import { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads, resourcesIn } from './reads';
 
 /** A call may be the first of its command, which may include a login in a browser. */
@@ -50,7 +50,7 @@ export class KubectlReads implements Reads {
     const [code, errors] = [exitOf(child), text(child.stderr!)];
     yield* child.stdout!;
     if (await code !== 0) {
-      throw new InputError(`kubectl logs failed: ${(await errors).trim()}`);
+      throw new RequestError(`kubectl logs failed: ${(await errors).trim()}`);
     }
   }
 
@@ -59,7 +59,7 @@ export class KubectlReads implements Reads {
     const { stdout, errors } = await this.kubectl.attempt(['get', ...args, '--output=json', '--show-managed-fields'], options);
     const fatal = errors.find((line) => !line.includes('(Forbidden)'));
     if (fatal !== undefined) {
-      throw new InputError(`kubectl get failed: ${fatal}`);
+      throw new RequestError(`kubectl get failed: ${fatal}`);
     }
     const result = JSON.parse(stdout.trim() || '{"items":[]}');
     return { objects: result.items ?? [result], refusals: errors };

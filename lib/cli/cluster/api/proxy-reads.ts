@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'http';
 import { text } from 'stream/consumers';
 import { setTimeout as sleep } from 'timers/promises';
 import type { KubeObject } from '../../../analysis/objects';
-import { InputError } from '../../terminal';
+import { RequestError } from '../request-error';
 import type { ApiProxy } from './proxy';
 import type { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads } from './reads';
 
@@ -75,7 +75,7 @@ export class ProxyReads implements Reads {
       }
       yield* response;
     } catch (error) {
-      throw error instanceof InputError ? error : unreadable((error as Error).message);
+      throw error instanceof RequestError ? error : unreadable((error as Error).message);
     }
   }
 
@@ -133,6 +133,6 @@ function messageOf({ code, body }: Response): string {
   return status ? `Error from server (${status.reason ?? code}): ${status.message}` : body.trim().slice(0, 500) || `${code}`;
 }
 
-const failureOf = (response: Response): InputError => unreadable(messageOf(response));
+const failureOf = (response: Response): RequestError => unreadable(messageOf(response));
 
-const unreadable = (cause: string): InputError => new InputError(`the cluster can't be read: ${cause}`);
+const unreadable = (cause: string): RequestError => new RequestError(`the cluster can't be read: ${cause}`);

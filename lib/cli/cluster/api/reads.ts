@@ -42,7 +42,7 @@ export interface Answer {
   readonly refusals: string[];
 }
 
-/** The requests to a cluster that change nothing. Each other failure than a refusal is an `InputError`. */
+/** The requests to a cluster that change nothing. Each other failure than a refusal is a `RequestError`. */
 export interface Reads {
   /** Returns the preferred version of each kind. */
   resources(): Promise<ApiResource[]>;

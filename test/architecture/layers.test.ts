@@ -5,24 +5,27 @@ const LIB = join(__dirname, '..', '..', 'lib');
 
 /** The folders with an index. A folder may import only those before it. */
 const LAYERS = [
-  'analysis/objects', 'analysis/reachability', 'analysis/updates', 'analysis/topology', 'analysis/capacity', 'analysis/diagram', 'analysis/status',
-  'analysis/deploy', 'core', 'analysis', 'core/manifest',
+  'analysis/objects', 'analysis/reachability', 'analysis/updates', 'analysis/topology', 'analysis/capacity', 'analysis/diagram',
+  'core', 'analysis', 'core/manifest',
   'pod/config', 'pod/storage', 'pod/network', 'pod',
   'workload', 'backup',
   'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'engines/valkey',
   'app/exposure', 'app', 'app/migration',
   'replicated/pooler', 'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
   'defaults', '.',
-  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/cluster', 'cli/topology', 'cli/progress', 'cli/stores', 'cli/releases',
+  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/progress/diagnosis', 'cli/releases/rules',
+  'cli/cluster', 'cli/topology', 'cli/progress', 'cli/stores', 'cli/releases',
   'cli/databases/default-instance', 'cli/databases', 'cli/volumes', 'cli/commands', 'cli', 'cli/jest',
 ];
 
 /** Imports that the order would allow, and that tie independent parts together. */
 const FORBIDDEN: [importer: RegExp, imported: RegExp][] = [
-  [/^(core|pod|workload|backup|engines|app|replicated|defaults)/, /^analysis(?!\/(objects|reachability|updates))/],
+  [/^(core|pod|workload|backup|engines|app|replicated|defaults)/, /^analysis(?!\/(objects|reachability))/],
   [/^(app|defaults)/, /^(engines|replicated)/],
   [/^replicated/, /^app/],
   [/^engines\//, /^engines\//],
+  // these decide, and reach no cluster
+  [/^cli\/(progress\/diagnosis|releases\/rules)/, /^cli\/(terminal|system|manifests)/],
   // `shell --at` needs the programs of the package
   [/^cli/, /^(core|pod(?!\/config)|workload|backup|engines|app|replicated|defaults)/],
 ];

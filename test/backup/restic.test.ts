@@ -3,9 +3,9 @@ import {
   AccessMode, Account, AppSecret, BackupStore, EnvFrom, FolderBackup, HostSpread, Metrics, PatternDefaults,
   PersistentFolder, Rollout, Toleration, Volume,
 } from '../../lib';
-import { declaredSecrets, startOrder } from '../../lib/analysis/deploy';
+import { declaredSecrets, startOrder } from '../../lib/cli/releases/rules';
 import { followsPodsOf, podTemplateOf } from '../../lib/analysis/objects';
-import { statusOf } from '../../lib/analysis/status';
+import { statusOf } from '../../lib/cli/progress/diagnosis';
 import { ObjectSet, analyzeUpdate, backedUpSecrets } from '../../lib/analysis/updates';
 import { aChart, aOneOffJob, aStatefulApp, aWebApp, aWorker, objectsOf } from '../given';
 import { schemaErrors } from '../schemas/kubernetes-schema';

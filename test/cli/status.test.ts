@@ -1,6 +1,6 @@
 import { chmodSync, readFileSync } from 'fs';
 import { join } from 'path';
-import { statusOf } from '../../lib/analysis/status';
+import { statusOf } from '../../lib/cli/progress/diagnosis';
 import { InputError } from '../../lib/cli';
 import { redrawOn } from '../../lib/cli/terminal/redraw';
 import { waitForResult } from '../../lib/cli/progress/wait';

@@ -1,6 +1,6 @@
 import { App, Chart } from 'cdk8s';
 import { formerName, podTemplateOf } from '../../lib/analysis/objects';
-import { statusOf } from '../../lib/analysis/status';
+import { statusOf } from '../../lib/cli/progress/diagnosis';
 import { readRecording } from '../analysis/status/recording';
 import { everything } from '../everything';
 import { aChart, aDatabase, aMigration, aWebApp, aWorker, objectsOf } from '../given';

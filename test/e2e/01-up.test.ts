@@ -1,6 +1,6 @@
 // @engines all
 // @smoke
-import { statusesOf } from '../../lib/analysis/status';
+import { statusesOf } from '../../lib/cli/progress/diagnosis';
 import { UP } from './helpers/time-budgets';
 import { exec, get, list } from './helpers/cluster';
 import { engine, memberHost, memberPods } from './helpers/engine';

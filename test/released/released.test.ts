@@ -1,4 +1,4 @@
-import { isOneOff } from '../../lib/analysis/deploy';
+import { isOneOff } from '../../lib/cli/releases/rules';
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { sampleOf, testIfFull } from '../sweep';
 import { breakingChanges } from './breaking-changes';

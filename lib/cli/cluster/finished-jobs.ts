@@ -1,4 +1,4 @@
-import { finishedTwinOf, isOneOff } from '../../analysis/deploy';
+import { finishedTwinOf, isOneOff } from '../releases/rules';
 import type { KubeObject } from '../../analysis/objects';
 import type { ClusterReader } from './reader';
 

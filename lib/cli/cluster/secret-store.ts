@@ -1,4 +1,4 @@
-import { KEY_CHANGES, SECRETS_MANAGER, keyChangesAfter } from '../../analysis/deploy';
+import { KEY_CHANGES, SECRETS_MANAGER, keyChangesAfter } from '../releases/rules';
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../terminal';
 import type { Session } from './session';

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../analysis/objects';
-import { TASK_LABEL, constructName, isOfTeam } from '../../analysis/status';
+import { TASK_LABEL, constructName, isOfTeam } from '../progress/diagnosis';
 import type { ObjectSet } from '../../analysis/updates';
 import { InputError } from '../terminal';
 import { CHECK_PLACE } from './names';

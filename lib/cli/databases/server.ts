@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../analysis/objects';
-import { isReady } from '../../analysis/status';
+import { isReady } from '../progress/diagnosis';
 import { FIRST_DATABASE, ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
 import { Session, confirmEmptying, oneCalled } from '../cluster';
 import { InputError, Invocation } from '../terminal';

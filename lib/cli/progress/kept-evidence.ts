@@ -1,4 +1,4 @@
-import { ConstructStatus, Diagnosis, Status, isError } from '../../analysis/status';
+import { ConstructStatus, Diagnosis, Status, isError } from './diagnosis';
 
 const explains = ({ evidence = [], solutions = [] }: Diagnosis): boolean =>
   solutions.length > 0 || evidence.some((line) => !line.startsWith('(') && isError(line));

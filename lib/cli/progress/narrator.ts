@@ -1,4 +1,4 @@
-import type { Diagnosis, Status } from '../../analysis/status';
+import type { Diagnosis, Status } from './diagnosis';
 import type { Terminal } from '../terminal';
 
 /** With the interval of the check, no minute passes without a line. CI systems end a job that is silent for long. */

@@ -1,5 +1,5 @@
 import { KubeObject, typeOf } from '../../analysis/objects';
-import { LogRequest, Snapshot, Status, statusOf } from '../../analysis/status';
+import { LogRequest, Snapshot, Status, statusOf } from './diagnosis';
 import { ClusterReader, Kubectl, resourceOf } from '../cluster';
 import { InputError } from '../terminal';
 

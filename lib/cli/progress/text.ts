@@ -1,4 +1,4 @@
-import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, linesOf } from '../../analysis/status';
+import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, linesOf } from './diagnosis';
 import { forTerminal, textTable } from '../terminal';
 
 const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'MEMORY', 'VERSION', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];

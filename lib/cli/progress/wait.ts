@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'timers/promises';
-import type { Status } from '../../analysis/status';
+import type { Status } from './diagnosis';
 import { listed } from '../../analysis/updates';
 import { InputError, Terminal } from '../terminal';
 import { KeptEvidence } from './kept-evidence';

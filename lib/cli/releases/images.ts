@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../analysis/objects';
-import { constructName, isOfTeam, mainContainerOf } from '../../analysis/status';
+import { constructName, isOfTeam, mainContainerOf } from '../progress/diagnosis';
 import type { ProjectStage, Synthesis } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import { git, hasCommit } from './git';

@@ -1,4 +1,4 @@
-import { SourceChart, hasMark, isSameChart, markOf, marksOn } from '../../analysis/deploy';
+import { SourceChart, hasMark, isSameChart, markOf, marksOn } from './rules';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, idOf } from '../../analysis/updates';
 import type { Site } from './site';

@@ -1,6 +1,6 @@
-import { hasCommandStarted, isMigration } from '../../analysis/deploy';
+import { hasCommandStarted, isMigration } from './rules';
 import type { KubeObject } from '../../analysis/objects';
-import { constructName, hasEnded, linesOf, mainContainerOf, statusesOf } from '../../analysis/status';
+import { constructName, hasEnded, linesOf, mainContainerOf, statusesOf } from '../progress/diagnosis';
 import { ObjectSet, namespaceOf } from '../../analysis/updates';
 import type { ClusterReader } from '../cluster';
 import type { Narrator } from '../progress';

@@ -1,4 +1,4 @@
-import { declaredSecrets, missingKeys } from '../../analysis/deploy';
+import { declaredSecrets, missingKeys } from './rules';
 import { Finding, ObjectSet, finding, idOf } from '../../analysis/updates';
 import { commandFor, sessionIn } from '../cluster';
 import { InputError } from '../terminal';

@@ -1,4 +1,4 @@
-import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, managerOf } from '../../analysis/deploy';
+import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, managerOf } from './rules';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { ObjectSet, idOf, listed } from '../../analysis/updates';
 import { unclearData } from '../cluster';

@@ -1,6 +1,6 @@
-import { areUntouched, constructOf, hasMadeWay, heldBack, isComplete, startOrder } from '../../analysis/deploy';
+import { areUntouched, constructOf, hasMadeWay, heldBack, isComplete, startOrder } from './rules';
 import type { KubeObject } from '../../analysis/objects';
-import { Snapshot, State, constructName } from '../../analysis/status';
+import { Snapshot, State, constructName } from '../progress/diagnosis';
 import { idOf, listed } from '../../analysis/updates';
 import type { Approved } from './preparation';
 

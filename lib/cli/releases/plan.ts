@@ -1,9 +1,9 @@
 import {
   Inventory, Leftovers, isDisposable, isMigration, isOwnField, isWorkload, leftoversOf, releasedReplicas,
   replacedMigrations, summaryOf,
-} from '../../analysis/deploy';
+} from './rules';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
-import { hasFailed } from '../../analysis/status';
+import { hasFailed } from '../progress/diagnosis';
 import {
   Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, differences, finding, idOf, isVersioned, kubectl,
   lastApplied, recallConflict, remnantsOf,

@@ -1,6 +1,6 @@
 import {
   ChartRecord, Owners, hasMark, recordAfter, recordBefore, replacedMigrations, reportedIn, withoutTaken,
-} from '../../analysis/deploy';
+} from './rules';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
 import { recordNamespace, resourceOf } from '../cluster';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { hostname } from 'os';
 import { gunzipSync, gzipSync } from 'zlib';
-import { ChartRecord, repositoryOf } from '../../analysis/deploy';
+import { ChartRecord, repositoryOf } from './rules';
 import type { KubeObject } from '../../analysis/objects';
 import type { ClusterReader } from '../cluster';
 import { InputError } from '../terminal';

@@ -1,4 +1,4 @@
-import { Inventory, Replaced, hasCommandStarted, lastAttemptOf, replacedMigrations } from '../../analysis/deploy';
+import { Inventory, Replaced, hasCommandStarted, lastAttemptOf, replacedMigrations } from './rules';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
 import { ObjectSet, listed, namespaceOf } from '../../analysis/updates';
 import type { Narrator } from '../progress';

@@ -1,9 +1,9 @@
 import {
   OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isOwnedBy, isSameChart, leftoversOf,
   recordAfter, recordApplied, recordReported, reportedIn, restricts, rollbackOf, superseded, unwellIn, withExpiredJobs,
-} from '../../analysis/deploy';
+} from './rules';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { Snapshot, State, unappliedField } from '../../analysis/status';
+import { Snapshot, State, unappliedField } from '../progress/diagnosis';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { Narrator, POLL_MS, Reading, failedIn, logsOfFailure, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';

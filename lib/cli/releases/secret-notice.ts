@@ -1,4 +1,4 @@
-import { SecretUse, secretUses, stalePods } from '../../analysis/deploy';
+import { SecretUse, secretUses, stalePods } from './rules';
 import { KubeObject, commandLine } from '../../analysis/objects';
 import { ObjectSet, idOf, listed, namespaceOf } from '../../analysis/updates';
 import { InputError, forTerminal } from '../terminal';

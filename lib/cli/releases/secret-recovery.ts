@@ -1,6 +1,6 @@
-import { declaredSecrets } from '../../analysis/deploy';
+import { declaredSecrets } from './rules';
 import type { KubeObject } from '../../analysis/objects';
-import { constructName } from '../../analysis/status';
+import { constructName } from '../progress/diagnosis';
 import { ObjectSet, idOf, namespaceOf } from '../../analysis/updates';
 import { commandFor, secretCalled, sessionIn } from '../cluster';
 import { differenceIn, findLocation, readSecretBackup, secretBackupsIn, storeSecrets } from '../stores';

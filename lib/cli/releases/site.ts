@@ -1,6 +1,6 @@
 import {
   Division, Inventory, SourceChart, chartsOf, isDisposable, isOwnedBy, isSameChart, marksOn,
-} from '../../analysis/deploy';
+} from './rules';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, idOf, isVersioned } from '../../analysis/updates';
 import { ClusterReader, Kubectl, RELATED, Session, resourceOf, withFinishedJobs } from '../cluster';

@@ -1,6 +1,6 @@
 import { existsSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
-import { OBJECT_FILE, Source, repositoryOf } from '../../analysis/deploy';
+import { OBJECT_FILE, Source, repositoryOf } from './rules';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
 import { ClusterReader, resourceOf } from '../cluster';

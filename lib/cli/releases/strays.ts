@@ -1,4 +1,4 @@
-import { Inventory, Owners, currentEntries, isRecorded, refersTo } from '../../analysis/deploy';
+import { Inventory, Owners, currentEntries, isRecorded, refersTo } from './rules';
 import type { KubeObject } from '../../analysis/objects';
 import { LAST_APPLIED, ObjectSet, idOf, isVersioned, wasApplied } from '../../analysis/updates';
 import { RELATED, WITH_DATA, ofSameApplication, resourceOf } from '../cluster';

@@ -1,4 +1,4 @@
-import { hasRunningJob, releasedReplicas } from '../../analysis/deploy';
+import { hasRunningJob, releasedReplicas } from './rules';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { ObjectSet, RECALL_MANAGER, idOf, listed, recallConflict, withoutContent } from '../../analysis/updates';
 import { CallOptions, Session, resourceOf } from '../cluster';

@@ -1,5 +1,5 @@
 import { KubeObject, claimsOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
-import { hasEnded } from '../../analysis/status';
+import { hasEnded } from '../progress/diagnosis';
 import { componentOf } from '../../analysis/updates';
 import type { Session } from '../cluster';
 import type { Server } from '../databases';

@@ -2,7 +2,7 @@
 import { posix } from 'path';
 import type { Readable, Writable } from 'stream';
 import type { KubeObject } from '../../analysis/objects';
-import { constructName } from '../../analysis/status';
+import { constructName } from '../progress/diagnosis';
 import { listed } from '../../analysis/updates';
 import { confirmEmptying, isDisposable } from '../cluster';
 import { Container, clusterOf, parseTime, runFed, stream } from '../databases';

@@ -1,4 +1,4 @@
-import { asRead } from '../../../lib/analysis/deploy/as-read';
+import { asRead } from '../../../lib/cli/releases/rules/as-read';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, stored, updateOf } from '../../../lib/analysis/updates';
 import { aWebApp } from '../../given';

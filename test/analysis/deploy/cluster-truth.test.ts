@@ -1,6 +1,6 @@
 import { DatabaseEngine, PostgresVersion } from '../../../lib';
-import { OldFailures } from '../../../lib/analysis/deploy';
-import { statusOf } from '../../../lib/analysis/status';
+import { OldFailures } from '../../../lib/cli/releases/rules';
+import { statusOf } from '../../../lib/cli/progress/diagnosis';
 import { ObjectSet, analyzeUpdate, remnantsOf } from '../../../lib/analysis/updates';
 import { planOf } from '../../../lib/cli/releases/plan';
 import { aDatabase, aWorker } from '../../given';

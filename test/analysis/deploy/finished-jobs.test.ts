@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import { FileSource, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
-import { finishedTwinOf } from '../../../lib/analysis/deploy';
+import { finishedTwinOf } from '../../../lib/cli/releases/rules';
 import { LAST_APPLIED } from '../../../lib/analysis/updates';
 import { aChart, aDatabase, aOneOffJob, objectsOf, warningsOf } from '../../given';
 

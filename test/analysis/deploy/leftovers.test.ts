@@ -1,6 +1,6 @@
 import { ApiObject } from 'cdk8s';
 import { Connection, Expose, FileSource, Ordering } from '../../../lib';
-import { Inventory, leftoversOf } from '../../../lib/analysis/deploy';
+import { Inventory, leftoversOf } from '../../../lib/cli/releases/rules';
 import { isKept, isVersioned } from '../../../lib/analysis/updates';
 import { aStore } from '../../backup/given';
 import { aDatabase, aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker } from '../../given';

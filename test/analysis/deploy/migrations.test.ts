@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Connection, MigrationProps, Rollout } from '../../../lib';
-import { hasMadeWay, hasStarted, heldBack, lastAttemptOf, replacedMigrations } from '../../../lib/analysis/deploy';
+import { hasMadeWay, hasStarted, heldBack, lastAttemptOf, replacedMigrations } from '../../../lib/cli/releases/rules';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker, withoutDigest } from '../../given';

@@ -1,6 +1,6 @@
 import { BootstrapJob } from '../../../lib';
-import { ProbeWatch, chartsOf, managerOf, releasedReplicas, startOrder } from '../../../lib/analysis/deploy';
-import type { Status } from '../../../lib/analysis/status';
+import { ProbeWatch, chartsOf, managerOf, releasedReplicas, startOrder } from '../../../lib/cli/releases/rules';
+import type { Status } from '../../../lib/cli/progress/diagnosis';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { aDatabase, aWebApp, aWorker } from '../../given';
 import { NOTHING, clusterAfter, manifestsOf, namesOf } from './given';

@@ -3,7 +3,7 @@ import {
   BrokerEngine, Connection, DatabaseEngine, Expose, FileSource, MysqlVersion, PostgresVersion, RabbitmqRemoval, RabbitmqVersion, Rollout, ServerTls,
   AppSecret, PersistentFolder, ValkeyPurpose, Volume,
 } from '../../../lib';
-import { Aftermath, rollbackOf } from '../../../lib/analysis/deploy';
+import { Aftermath, rollbackOf } from '../../../lib/cli/releases/rules';
 import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
 import { planOf } from '../../../lib/cli/releases/plan';
 import { liveObjects } from '../../../lib/cli/cluster/live-objects';

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { FileSource, Health } from '../../../lib';
-import { summaryOf } from '../../../lib/analysis/deploy';
-import { versionChange, versionOf } from '../../../lib/analysis/status';
+import { summaryOf } from '../../../lib/cli/releases/rules';
+import { versionChange, versionOf } from '../../../lib/cli/progress/diagnosis';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { aDatabase, aMigration, aScheduledJob, aWebApp, aWorker } from '../../given';
 import { Build, clusterAfter, manifestsOf } from './given';

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { Volume } from '../../../lib';
-import { rollbackOf } from '../../../lib/analysis/deploy';
+import { rollbackOf } from '../../../lib/cli/releases/rules';
 import { planOf } from '../../../lib/cli/releases/plan';
 import { aDatabase, aStatefulApp } from '../../given';
 import { Build, beside, deployed, manifestsOf } from './given';

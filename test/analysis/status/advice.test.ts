@@ -4,8 +4,8 @@ import * as fc from 'fast-check';
 import {
   AppSecret, DatabaseEngine, DatabasePrivileges, FileSource, Health, Port, PostgresVersion, ServerTls, Variable, Volume,
 } from '../../../lib';
-import { Diagnosis } from '../../../lib/analysis/status';
-import { addressesIn, pathIn } from '../../../lib/analysis/status/logs/names';
+import { Diagnosis } from '../../../lib/cli/progress/diagnosis';
+import { addressesIn, pathIn } from '../../../lib/cli/progress/diagnosis/logs/names';
 import { KeptEvidence } from '../../../lib/cli/progress/kept-evidence';
 import { aDatabase, aWebApp } from '../../given';
 import {

@@ -1,4 +1,4 @@
-import { statusOf, unappliedField } from '../../../lib/analysis/status';
+import { statusOf, unappliedField } from '../../../lib/cli/progress/diagnosis';
 import { MAIN, POD, claim, configMap, cronJob, deployment, policy } from '../updates/cases/objects';
 
 const A = { name: 'A', value: '1' };

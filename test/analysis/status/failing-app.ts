@@ -1,7 +1,7 @@
 // Real manifests with made-up pods, so that any log can meet any props.
 import { Chart, Size } from 'cdk8s';
 import { Health, MessageBroker, Rollout, StatelessWebApp, Volume } from '../../../lib';
-import { Diagnosis, statusOf } from '../../../lib/analysis/status';
+import { Diagnosis, statusOf } from '../../../lib/cli/progress/diagnosis';
 import { aLenientChart, aDatabase, aKeyValueStore, aWebApp, mysql, rabbitmq, warningsOf } from '../../given';
 
 const NOW = Date.parse('2026-01-01T12:00:00Z');

@@ -1,5 +1,5 @@
 // The messages of Kubernetes that no recording has. They follow the formats of its components.
-import { statusOf } from '../../../lib/analysis/status';
+import { statusOf } from '../../../lib/cli/progress/diagnosis';
 import { diagnosisOf, running, unready } from './failing-app';
 import { readRecording } from './recording';
 

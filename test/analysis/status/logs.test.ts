@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import { statusOf } from '../../../lib/analysis/status';
-import { redacted } from '../../../lib/analysis/status/logs/log-lines';
+import { statusOf } from '../../../lib/cli/progress/diagnosis';
+import { redacted } from '../../../lib/cli/progress/diagnosis/logs/log-lines';
 import { reportOf } from '../../../lib/cli/progress/text';
 import { readRecording } from './recording';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { brotliCompressSync, brotliDecompressSync } from 'zlib';
-import type { Snapshot } from '../../../lib/analysis/status';
+import type { Snapshot } from '../../../lib/cli/progress/diagnosis';
 
 const fileOf = (name: string) => join(__dirname, 'recorded', `${name}.json.br`);
 /** Large values that `status` doesn't need. */

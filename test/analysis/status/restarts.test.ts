@@ -1,6 +1,6 @@
 // A container that keeps restarting is ready between its ends.
 import { Health } from '../../../lib';
-import { statusOf } from '../../../lib/analysis/status';
+import { statusOf } from '../../../lib/cli/progress/diagnosis';
 import { aDatabase, aStatefulApp, aWorker } from '../../given';
 import { CRASH, ago, diagnosisOf, running, unready } from './failing-app';
 

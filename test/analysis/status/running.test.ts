@@ -1,5 +1,5 @@
-import { memoryUse, runningTasks, statusOf } from '../../../lib/analysis/status';
-import { withOtherPath } from '../../../lib/analysis/status/remarks';
+import { memoryUse, runningTasks, statusOf } from '../../../lib/cli/progress/diagnosis';
+import { withOtherPath } from '../../../lib/cli/progress/diagnosis/remarks';
 import { jobOfTask } from '../../../lib/cli/cluster/tasks/job';
 import { aScheduledJob } from '../../given';
 import { ago, running, toPostgres } from './failing-app';

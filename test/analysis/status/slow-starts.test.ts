@@ -1,5 +1,5 @@
 import { Health, Peer } from '../../../lib';
-import type { Diagnosis } from '../../../lib/analysis/status';
+import type { Diagnosis } from '../../../lib/cli/progress/diagnosis';
 import { reportOf } from '../../../lib/cli/progress/text';
 import { CRASH, ago, crashed, diagnosisOf, probed, running, toPostgres, unready } from './failing-app';
 

@@ -1,4 +1,4 @@
-import { Snapshot, statusOf } from '../../../lib/analysis/status';
+import { Snapshot, statusOf } from '../../../lib/cli/progress/diagnosis';
 import { warningsOf } from '../../given';
 import { FAULTS, WAITS, manifestsOf } from './cases';
 import { readRecording } from './recording';

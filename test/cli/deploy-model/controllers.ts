@@ -2,7 +2,7 @@
 import {
   DECLARATION, DECLARED, KubeObject, containersOf, podTemplateOf, reportsName,
 } from '../../../lib/analysis/objects';
-import { gatesOf } from '../../../lib/analysis/status';
+import { gatesOf } from '../../../lib/cli/progress/diagnosis';
 import { NO_PROGRAM, isMissing } from './items';
 
 const RETRY_MS = 2000;

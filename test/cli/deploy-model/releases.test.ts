@@ -2,7 +2,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import { deploy, live, mockWorld, shop } from './given';
 import { Connection, Health, Rollout, StorageClass, ValkeyPurpose, Volume } from '../../../lib';
-import { unappliedField } from '../../../lib/analysis/status';
+import { unappliedField } from '../../../lib/cli/progress/diagnosis';
 import { Build, manifestsOf } from '../../analysis/deploy/given';
 import {
   aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, aWorker, valkey, withTestData,

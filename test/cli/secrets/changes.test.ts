@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import { AppSecret, BackupStore, EnvFrom, Variable } from '../../../lib';
 import {
   KEY_CHANGES, SECRETS_MANAGER, changedAt, declaredSecrets, keyChangesAfter,
-} from '../../../lib/analysis/deploy';
+} from '../../../lib/cli/releases/rules';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { checkChanges, checkOwner } from '../../../lib/cli/commands/secrets/guards';
 import { keyStates, rowsOf } from '../../../lib/cli/commands/secrets/listing';

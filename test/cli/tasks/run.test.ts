@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { PersistentFolder, Volume } from '../../../lib';
 import { KubeObject, containersOf, followsPodsOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
-import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
+import { TASK_LABEL, statusOf } from '../../../lib/cli/progress/diagnosis';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { END_LINE, afterAttach } from '../../../lib/cli/commands/run/launcher';
 import { Plan, TaskObjects } from '../../../lib/cli/commands/run/plan';

@@ -1,7 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 import { Migration } from '../../../lib';
-import { statusesOf } from '../../../lib/analysis/status';
+import { statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { KubeObject, get, isReady, kubectl, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
 import { restore, rollout } from '../helpers/engine';
 import { print, scenario } from '../helpers/scenario';

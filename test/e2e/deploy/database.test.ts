@@ -3,7 +3,7 @@
 // @set-up deploy/set-up.ts
 import { Size } from 'cdk8s';
 import { DatabaseEngine, PostgresVersion, ReplicatedDatabase } from '../../../lib';
-import { statusesOf } from '../../../lib/analysis/status';
+import { statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { NAMESPACE } from '../helpers/cluster';
 import { HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
 import { Build, NO_PROGRAM, Project, print, web, worker } from './project';

@@ -7,7 +7,7 @@ import {
   AppSecret, DatabaseEngine, EnvFrom, ImagePullPolicy, Migration, MigrationProps, PostgresImage, PostgresVersion,
   ReplicatedDatabase,
 } from '../../../lib';
-import { statusesOf } from '../../../lib/analysis/status';
+import { statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { NAMESPACE, sleep, tryKubectl, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { scenario } from '../helpers/scenario';

@@ -1,7 +1,7 @@
 // @engines postgresql-18
 // @needs s3 main readme postgresql-17
 // @set-up deploy/set-up.ts
-import { statusesOf } from '../../../lib/analysis/status';
+import { statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { contentOf, isBroken } from '../../cli/deploy-model/items';
 import { RECORD, World, play } from '../../cli/deploy-model/play';
 import { SimulatedWorld } from '../../cli/deploy-model/simulated-world';

@@ -2,7 +2,7 @@
 // @needs test/e2e/status/servers.image main readme postgresql-17
 // @set-up status/set-up.ts
 // With E2E_RECORD=1, this renews the recordings of test/analysis/status.
-import { Snapshot, Status, statusesOf } from '../../../lib/analysis/status';
+import { Snapshot, Status, statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { ClusterReader, Kubectl } from '../../../lib/cli';
 import { StatusReader } from '../../../lib/cli/progress/reader';
 import { reportOf } from '../../../lib/cli/progress/text';

@@ -3,7 +3,7 @@
 // @set-up updates/set-up.ts
 import { isDeepStrictEqual } from 'node:util';
 import { Chart } from 'cdk8s';
-import { unappliedField } from '../../../lib/analysis/status';
+import { unappliedField } from '../../../lib/cli/progress/diagnosis';
 import { stored } from '../../../lib/analysis/updates';
 import { everything } from '../../everything';
 import { OUTSIDE, tryKubectl } from '../helpers/cluster';

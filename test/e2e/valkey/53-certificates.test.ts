@@ -1,7 +1,7 @@
 // @engines valkey-9.1
 // @needs s3
 import { AppSecret, ServerTls } from '../../../lib';
-import { statusesOf } from '../../../lib/analysis/status';
+import { statusesOf } from '../../../lib/cli/progress/diagnosis';
 import { doubt, putCertificate } from '../helpers/certificates';
 import { NAMESPACE, exec, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';

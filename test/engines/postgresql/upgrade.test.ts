@@ -1,5 +1,5 @@
 import { DatabaseEngine, PostgresImage, PostgresVersion, PostgresqlEngineProps, ReplicatedDatabaseProps } from '../../../lib';
-import { rollbackOf } from '../../../lib/analysis/deploy';
+import { rollbackOf } from '../../../lib/cli/releases/rules';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { deployed } from '../../analysis/deploy/given';
 import { aStore } from '../../backup/given';

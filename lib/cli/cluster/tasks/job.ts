@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import type { KubeObject } from '../../../analysis/objects';
 import type { LabelSet } from '../../../analysis/reachability';
-import { TASK_LABEL } from '../../../analysis/status';
+import { TASK_LABEL } from '../../progress/diagnosis';
 import { labelsOfObjects } from './labels';
 import type { TaskPod } from './pod';
 

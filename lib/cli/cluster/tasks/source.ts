@@ -1,5 +1,5 @@
 import { KubeObject, podTemplateOf } from '../../../analysis/objects';
-import { constructName, gatesOf, newestOf } from '../../../analysis/status';
+import { constructName, gatesOf, newestOf } from '../../progress/diagnosis';
 import { ObjectSet, isOfMembers } from '../../../analysis/updates';
 import { InputError } from '../../terminal';
 import { isProgram, workloadsCalled } from '../workloads';

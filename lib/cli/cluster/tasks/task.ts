@@ -1,5 +1,5 @@
 import { KubeObject } from '../../../analysis/objects';
-import { TASK_LABEL, conditionOf, statusesOf } from '../../../analysis/status';
+import { TASK_LABEL, conditionOf, statusesOf } from '../../progress/diagnosis';
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { resourceOf } from '../reader';

@@ -1,5 +1,5 @@
 import { posix } from 'path';
-import { literal, variableFor } from '../../../analysis/status';
+import { literal, variableFor } from '../../progress/diagnosis';
 import { forTerminal } from '../../terminal';
 import type { ImageConfig } from './image-config';
 

@@ -1,5 +1,5 @@
 import { KubeObject, containersOf, selects } from '../../../analysis/objects';
-import { addedContainer, mainContainerOf, newestOf, statusesOf, timeOf } from '../../../analysis/status';
+import { addedContainer, mainContainerOf, newestOf, statusesOf, timeOf } from '../../progress/diagnosis';
 import type { ObjectSet } from '../../../analysis/updates';
 
 /** After this time, a crash no longer explains the state of a ready container. */

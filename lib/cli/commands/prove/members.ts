@@ -1,5 +1,5 @@
 import { DECLARED, KubeObject, reportsName, reportsOf } from '../../../analysis/objects';
-import { isReady, reportedReason } from '../../../analysis/status';
+import { isReady, reportedReason } from '../../progress/diagnosis';
 import { Instance, partOf } from '../../databases';
 import type { KubectlCall } from '../../system';
 

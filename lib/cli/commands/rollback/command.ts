@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'util';
-import { isMigration } from '../../../analysis/deploy';
+import { isMigration } from '../../releases/rules';
 import { displayName } from '../../../analysis/objects';
 import { idOf } from '../../../analysis/updates';
 import {

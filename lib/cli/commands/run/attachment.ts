@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'child_process';
-import { conditionOf } from '../../../analysis/status';
+import { conditionOf } from '../../progress/diagnosis';
 import type { Process, Session, Task } from '../../cluster';
 import { Waiting, exitOf } from '../../system';
 import { ExitCode } from '../../terminal';

@@ -1,5 +1,5 @@
 import { isatty } from 'tty';
-import { mainContainerOf } from '../../../analysis/status';
+import { mainContainerOf } from '../../progress/diagnosis';
 import {
   NAMESPACE_OPTIONS, Process, Session, Source, StartError, Task, checkMemory, logSeconds, openSession,
 } from '../../cluster';

@@ -2,7 +2,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { KubeObject, selects } from '../../../analysis/objects';
 import type { LabelSet } from '../../../analysis/reachability';
-import { TASK_LABEL } from '../../../analysis/status';
+import { TASK_LABEL } from '../../progress/diagnosis';
 import { INSTANCE, labelsOfObjects } from '../../cluster';
 import { InputError } from '../../terminal';
 

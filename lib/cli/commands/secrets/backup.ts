@@ -1,5 +1,5 @@
 import { KubeObject } from '../../../analysis/objects';
-import { constructName } from '../../../analysis/status';
+import { constructName } from '../../progress/diagnosis';
 import { backedUpSecrets } from '../../../analysis/updates';
 import { Session, commandFor } from '../../cluster';
 import { runJobOf, secretBackupsIn } from '../../stores';

@@ -1,4 +1,4 @@
-import { constructName } from '../../../analysis/status';
+import { constructName } from '../../progress/diagnosis';
 import { ObjectSet, listed } from '../../../analysis/updates';
 import { Changes, SecretStore, Session, commandFor, secretCalled, valuesOf } from '../../cluster';
 import { Reading, StatusReader } from '../../progress';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'buffer';
-import { declaredSecrets } from '../../../analysis/deploy';
+import { declaredSecrets } from '../../releases/rules';
 import { ObjectSet, inNamespace } from '../../../analysis/updates';
 import { NAMESPACE_OPTIONS, SecretStore, ensureNamespace, openSession, secretCalled, valuesOf } from '../../cluster';
 import {

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'buffer';
-import { creatorOf } from '../../../analysis/deploy';
+import { creatorOf } from '../../releases/rules';
 import { KubeObject, displayName } from '../../../analysis/objects';
-import { OTHER_PASSPHRASE, Status } from '../../../analysis/status';
+import { OTHER_PASSPHRASE, Status } from '../../progress/diagnosis';
 import { ObjectSet, listed } from '../../../analysis/updates';
 import { Changes, valuesOf } from '../../cluster';
 import { Harm, InputError } from '../../terminal';

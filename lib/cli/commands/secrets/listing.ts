@@ -1,6 +1,6 @@
-import { DeclaredSecret, changedKeysOf } from '../../../analysis/deploy';
+import { DeclaredSecret, changedKeysOf } from '../../releases/rules';
 import type { KubeObject } from '../../../analysis/objects';
-import { constructName } from '../../../analysis/status';
+import { constructName } from '../../progress/diagnosis';
 import { ObjectSet, listed } from '../../../analysis/updates';
 import { Readers } from './readers';
 

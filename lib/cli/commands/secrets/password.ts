@@ -1,5 +1,5 @@
 import { isUtf8 } from 'buffer';
-import { creatorOf } from '../../../analysis/deploy';
+import { creatorOf } from '../../releases/rules';
 import type { KubeObject } from '../../../analysis/objects';
 import { ObjectSet, hasController, isOfMembers } from '../../../analysis/updates';
 import { Changes, SecretStore, Session, valuesOf } from '../../cluster';

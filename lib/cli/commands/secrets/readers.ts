@@ -1,6 +1,6 @@
-import { allPods, declaredSecrets, secretUses, stalePods } from '../../../analysis/deploy';
+import { allPods, declaredSecrets, secretUses, stalePods } from '../../releases/rules';
 import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
-import { constructName } from '../../../analysis/status';
+import { constructName } from '../../progress/diagnosis';
 import { ObjectSet, backedUpSecrets, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
 
 const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'];

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { Status, constructName } from '../../../analysis/status';
+import { Status, constructName } from '../../progress/diagnosis';
 import type { Session } from '../../cluster';
 import { Reading, StatusReader, reportOf, waitForResult } from '../../progress';
 import { Invocation, secondsOf } from '../../terminal';

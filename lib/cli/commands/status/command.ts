@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { memoryUse } from '../../../analysis/status';
+import { memoryUse } from '../../progress/diagnosis';
 import { inNamespace } from '../../../analysis/updates';
 import { CHECK_PLACE, CLUSTER_OPTIONS, namesAndSources, openSession, withFinishedJobs } from '../../cluster';
 import { Manifests, SOURCES_HELP, readManifests } from '../../manifests';

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { Snapshot, runningTasks } from '../../../analysis/status';
+import { Snapshot, runningTasks } from '../../progress/diagnosis';
 import { Session, kubectlFor } from '../../cluster';
 import { ageOf } from '../../progress';
 import { textTable } from '../../terminal';

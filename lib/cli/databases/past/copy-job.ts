@@ -1,6 +1,6 @@
 import { randomBytes } from 'crypto';
 import { KubeObject, podTemplateOf } from '../../../analysis/objects';
-import { COPY_OF, COPY_TIME, TASK_LABEL } from '../../../analysis/status';
+import { COPY_OF, COPY_TIME, TASK_LABEL } from '../../progress/diagnosis';
 import { entryPoints, withImports } from '../../../pod/config';
 import { jobOfTask } from '../../cluster';
 

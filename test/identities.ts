@@ -1,7 +1,7 @@
 import { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { isDeepStrictEqual } from 'util';
-import { immutableFields } from '../lib/analysis/updates';
+import { immutableFields } from '../lib/analysis/objects';
 
 /** Kind, name and construct path of each object, without hashes. */
 export function identities(construct: IConstruct): string[] {

@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { hookOf } from '../analysis/updates';
+import { hookOf } from '../analysis/objects';
 import { Check, tidy } from '../core';
 import { changeLate, notPruned } from '../core/manifest';
 import type { ResolvedHealth } from '../pod';

@@ -1,6 +1,6 @@
 import { ApiObject, Chart, Size } from 'cdk8s';
 import { Construct } from 'constructs';
-import { AWAIT_SERVERS } from '../analysis/updates';
+import { AWAIT_SERVERS } from '../analysis/objects';
 import { Check } from '../core';
 import { Kube, emit } from '../core/manifest';
 import { ContainerKind, HelperOptions, resolveResources } from '../pod';

@@ -2,8 +2,7 @@ import { types } from 'util';
 import { App, Chart } from 'cdk8s';
 import { WARNING_IDS, Warnings } from '../core';
 import type { Engine } from '../engines';
-import { POD_NAME_LABEL } from '../analysis/objects';
-import { differs, immutableFields } from '../analysis/updates';
+import { POD_NAME_LABEL, differs, immutableFields } from '../analysis/objects';
 import { brokenReferences } from './references';
 import { TrialCluster, TrialProps, trials } from './trial';
 

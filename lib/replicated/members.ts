@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { WHEN_SCALED } from '../analysis/updates';
+import { WHEN_SCALED } from '../analysis/objects';
 import { Configuration, withImports } from '../pod/config';
 import { CONTENT, Check, Defaults, digest, sizeQuantity } from '../core';
 import { Names } from '../core/manifest';

@@ -1,5 +1,6 @@
-import { POD_NAME_LABEL, containersOf, podTemplateOf, selects, withoutOnDemand } from '../analysis/objects';
-import { generatedSecretNames } from '../analysis/updates';
+import {
+  POD_NAME_LABEL, containersOf, generatedSecretNames, podTemplateOf, selects, withoutOnDemand,
+} from '../analysis/objects';
 
 /** Things outside of the checked objects that these may refer to. */
 export interface Given {

@@ -1,6 +1,6 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { FIRST_DATABASE } from '../analysis/updates';
+import { FIRST_DATABASE } from '../analysis/objects';
 import { Check } from '../core';
 import type { Connection, NetworkPolicy } from '../pod/network';
 import type { DataImport } from './data-import';

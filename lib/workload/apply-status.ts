@@ -1,6 +1,5 @@
 import { ApiObject, Duration } from 'cdk8s';
-import { DECLARATION, DECLARED } from '../analysis/objects';
-import { EXPANSION } from '../analysis/updates';
+import { DECLARATION, DECLARED, EXPANSION } from '../analysis/objects';
 import { MAX_INT32, digest, tidy } from '../core';
 import { changeLate } from '../core/manifest';
 import { ContainerOptions, Probe } from '../pod';

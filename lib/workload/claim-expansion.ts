@@ -1,6 +1,6 @@
 import { ApiObject, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { EXPANSION, USAGE_SIDECAR } from '../analysis/updates';
+import { EXPANSION, USAGE_SIDECAR } from '../analysis/objects';
 import { Labels, sizeQuantity } from '../core';
 import { ContainerKind, PodClaim, PodTemplate, resolveResources } from '../pod';
 import { entryPoints, referenceTo, sharedPrograms, withImports } from '../pod/config';

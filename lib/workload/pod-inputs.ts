@@ -3,7 +3,7 @@ import { digest, pickBy } from '../core';
 import { fieldsOf, isUnmodified } from '../core/manifest';
 import { annotatePod } from '../pod';
 import { Binding } from '../pod/network';
-import { targetsOfPod } from '../analysis/updates';
+import { targetsOfPod } from '../analysis/objects';
 import { AppObjects, Source } from './app-objects';
 import { RELOADABLE } from './reloadable';
 

@@ -6,7 +6,7 @@ import { Kube, NOT_DELETED, Names, emit } from '../core/manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, OpenPort, ResolvedTarget } from '../pod/network';
 import type { ContainerPort, PodTemplate } from '../pod';
 import { AccessMode, fromSnapshot, snapshotSuffix } from '../pod/storage';
-import { HIBERNATED, immutableFields } from '../analysis/updates';
+import { HIBERNATED, immutableFields } from '../analysis/objects';
 import { AdoptedStatefulSet, adoptedAnnotation } from './adoption';
 import { ClaimExpansion } from './claim-expansion';
 import { Connector } from './connector';

@@ -4,9 +4,9 @@ import {
   PersistentFolder, Rollout, Toleration, Volume,
 } from '../../lib';
 import { declaredSecrets, startOrder } from '../../lib/cli/releases/rules';
-import { followsPodsOf, podTemplateOf } from '../../lib/analysis/objects';
+import { ObjectSet, backedUpSecrets, followsPodsOf, podTemplateOf } from '../../lib/analysis/objects';
 import { statusOf } from '../../lib/cli/progress/diagnosis';
-import { ObjectSet, analyzeUpdate, backedUpSecrets } from '../../lib/analysis/updates';
+import { analyzeUpdate } from '../../lib/analysis/updates';
 import { aChart, aOneOffJob, aStatefulApp, aWebApp, aWorker, objectsOf } from '../given';
 import { schemaErrors } from '../schemas/kubernetes-schema';
 import { CIDRS, PASSPHRASE, aStore } from './given';

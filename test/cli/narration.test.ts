@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../lib/analysis/objects';
-import { ObjectSet } from '../../lib/analysis/updates';
+import { KubeObject, ObjectSet } from '../../lib/analysis/objects';
 import { InputError } from '../../lib/cli/terminal/command';
 import { MigrationLog } from '../../lib/cli/releases/migration-log';
 import { Narrator } from '../../lib/cli/progress/narrator';

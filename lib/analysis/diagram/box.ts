@@ -1,4 +1,4 @@
-import { componentOf } from '../updates';
+import { componentOf } from '../objects';
 import { Claim, DOMAINS, Topology, Verdict, Workload, counted, formatBytes, survivalOf } from '../topology';
 
 /** A line of a box. It is plain text. */

@@ -1,6 +1,6 @@
 import type { Endpoint } from '../reachability';
 import { Evidence, Topology, TopologyError, connectionsOf, describeCluster, sortedBy } from '../topology';
-import { componentOf, idOf, namespaceOf } from '../updates';
+import { componentOf, idOf, namespaceOf } from '../objects';
 import { Box, claimBox, isSinglePod, linesOf, workloadBox } from './box';
 
 /** A connection from the client to the server, or the mount of a claim. */

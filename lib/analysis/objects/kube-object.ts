@@ -32,3 +32,7 @@ export function displayName({ kind, metadata: { namespace, name, generateName } 
 export function isMap(value: unknown): value is { [key: string]: any } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Returns the Helm or Argo CD phases in which an object is created, if it is a hook. */
+export const hookOf = ({ metadata: { annotations } }: KubeObject): string | undefined =>
+  annotations?.['argocd.argoproj.io/hook'] ?? annotations?.['helm.sh/hook'];

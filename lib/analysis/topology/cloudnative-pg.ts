@@ -1,5 +1,4 @@
-import { KubeObject, typeOf } from '../objects';
-import { mapsIn } from '../updates';
+import { KubeObject, mapsIn, typeOf } from '../objects';
 import { TOPOLOGY_KEYS } from './spread';
 
 export const CNPG_CLUSTER = 'Cluster.postgresql.cnpg.io';

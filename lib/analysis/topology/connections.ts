@@ -1,5 +1,6 @@
 import { ALL_PORTS, Endpoint, EndpointPort, Flow, Network, decide, flowsOf, networkOf, reaches } from '../reachability';
-import { Entry, ObjectSet, backendsOf, entriesOf, idOf, servicesNamedBy } from '../updates';
+import { ObjectSet, idOf } from '../objects';
+import { Entry, backendsOf, entriesOf, servicesNamedBy } from '../updates';
 
 /** `declared`: by a NetworkPolicy or a route. `inferred`: the client's settings name the Service. `blocked`: they do, and a policy denies it. */
 export type Evidence = 'declared' | 'inferred' | 'blocked';

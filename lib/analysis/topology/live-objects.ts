@@ -1,5 +1,4 @@
-import { KubeObject, podTemplateOf } from '../objects';
-import { idOf, mapsIn, namespaceOf } from '../updates';
+import { KubeObject, idOf, mapsIn, namespaceOf, podTemplateOf } from '../objects';
 import { operatorObjects } from './cloudnative-pg';
 
 const keyOf = (object: KubeObject, kind: string, name: string): string => `${namespaceOf(object)}/${kind}/${name}`;

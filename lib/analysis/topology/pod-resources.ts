@@ -1,5 +1,6 @@
-import { KubeObject, displayName, parseQuantity, podTemplateOf } from '../objects';
-import { ObjectSet, idFor, mapsIn, namespaceOf } from '../updates';
+import {
+  KubeObject, ObjectSet, displayName, idFor, mapsIn, namespaceOf, parseQuantity, podTemplateOf,
+} from '../objects';
 import { TopologyError } from './wording';
 
 /** CPU in millicores, and memory in bytes. */

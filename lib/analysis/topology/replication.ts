@@ -1,5 +1,5 @@
-import { KubeObject, typeOf } from '../objects';
-import { Product, isOfMembers } from '../updates';
+import { KubeObject, isOfMembers, typeOf } from '../objects';
+import { Product } from '../updates';
 import { CNPG_CLUSTER } from './cloudnative-pg';
 
 /** How the members of a data store depend on each other. */

@@ -1,6 +1,5 @@
-import { KubeObject, podTemplateOf } from '../objects';
+import { KubeObject, mapsIn, namespaceOf, podTemplateOf } from '../objects';
 import { itemsOf, meets, requirementsOf } from '../reachability';
-import { mapsIn, namespaceOf } from '../updates';
 
 /** What fails as a whole. */
 export type Domain = 'node' | 'zone';

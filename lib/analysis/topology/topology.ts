@@ -1,5 +1,6 @@
-import { KubeObject, displayName, isMap, isStandard, podTemplateOf, withoutOnDemand } from '../objects';
-import { ObjectSet, differs, idOf, inNamespace } from '../updates';
+import {
+  KubeObject, ObjectSet, differs, displayName, idOf, inNamespace, isMap, isStandard, podTemplateOf, withoutOnDemand,
+} from '../objects';
 import { operatorObjects } from './cloudnative-pg';
 import { ClusterOptions, ClusterShape, clusterShape } from './cluster-shape';
 import { withoutCreated } from './live-objects';

@@ -1,6 +1,6 @@
-import { KubeObject, podTemplateOf } from '../objects';
+import { KubeObject, ObjectSet, expansionOf, idFor, idOf, mapsIn, namespaceOf, podTemplateOf } from '../objects';
 import { itemsOf } from '../reachability';
-import { ObjectSet, expansionOf, idFor, idOf, mapsIn, membersOf, namespaceOf } from '../updates';
+import { membersOf } from '../updates';
 import { quantityIn } from './pod-resources';
 
 /** A PersistentVolumeClaim, or a template of claims. */

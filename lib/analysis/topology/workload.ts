@@ -1,5 +1,7 @@
-import { KubeObject, displayName, podTemplateOf } from '../objects';
-import { ObjectSet, idOf, isController, isOfMembers, mapsIn, namespaceOf, productOf, settingsOf } from '../updates';
+import {
+  KubeObject, ObjectSet, displayName, idOf, isController, isOfMembers, mapsIn, namespaceOf, podTemplateOf,
+} from '../objects';
+import { productOf, settingsOf } from '../updates';
 import { PodResources, podResources } from './pod-resources';
 import { Replication, replicationOf } from './replication';
 import { Domain, Spread, spreadOf } from './spread';

@@ -1,8 +1,6 @@
-import type { KubeObject } from '../objects';
+import { KubeObject, idOf, isBackupPod } from '../objects';
 import { EFFECTS } from './catalog';
 import { Finding, withoutContent } from './finding';
-import { isBackupPod } from './library-objects';
-import { idOf } from './object-set';
 import { backups } from './rules/backups';
 import { staleIdentity } from './rules/cloud-identity';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';

@@ -1,6 +1,5 @@
-import { KubeObject, containersOf, parseQuantity, podTemplateOf, typeOf } from '../objects';
+import { KubeObject, USAGE_SIDECAR, componentOf, containersOf, parseQuantity, podTemplateOf, typeOf } from '../objects';
 import { kubectlIn } from './finding';
-import { USAGE_SIDECAR, componentOf } from './library-objects';
 
 /** Limits the memory for an absurd number of replicas. */
 const MAX_MEMBERS = 1000;

@@ -1,7 +1,5 @@
-import { KubeObject, typeOf } from '../objects';
+import { KubeObject, mapsIn, namespaceOf, typeOf } from '../objects';
 import { isLive, wasApplied } from './apply/last-applied';
-import { mapsIn } from './dependencies';
-import { namespaceOf } from './object-set';
 
 /** What Kubernetes and Helm create without an owner. */
 const CREATED = /^(Endpoints|Event|Lease|Node)\/|^ConfigMap\/kube-root-ca\.crt$|^ServiceAccount\/default$|^Service\/kubernetes$|^Secret\/sh\.helm\.release\./;

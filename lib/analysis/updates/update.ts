@@ -1,4 +1,4 @@
-import { KubeObject, typeOf } from '../objects';
+import { KubeObject, ObjectSet, differences, hookOf, idOf, inNamespace, typeOf } from '../objects';
 import type { PluginBehaviour } from '../reachability';
 import { isLive, lastApplied } from './apply/last-applied';
 import { merged } from './apply/merge';
@@ -6,8 +6,6 @@ import { fill } from './apply/pod-defaults';
 import { recallConflict } from './apply/recall';
 import { stored } from './apply/stored';
 import { createdByCluster } from './cluster-objects';
-import { differences } from './differences';
-import { ObjectSet, idOf, inNamespace } from './object-set';
 
 /** How manifests are applied. */
 export interface UpdateOptions {
@@ -59,9 +57,6 @@ export interface Update {
   readonly serverSide: boolean;
   readonly networkPlugin?: PluginBehaviour;
 }
-
-/** Returns the Helm or Argo CD phases in which an object is created, if it is a hook. */
-export const hookOf = ({ metadata: { annotations } }: KubeObject): string | undefined => annotations?.['argocd.argoproj.io/hook'] ?? annotations?.['helm.sh/hook'];
 
 /** Whether a hook runs in an update, as opposed to those for the installation, tests and deletion. */
 export const runsInUpdate = (hook: KubeObject): boolean => /upgrade|Sync\b/.test(hookOf(hook)!);
@@ -126,11 +121,4 @@ function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolea
     .filter((field) => !['apiVersion', 'metadata.namespace'].includes(field));
   const conflictsWithRecall = serverSide && recallConflict(manifest, previous) !== undefined;
   return { type, before, after, applied, manifest, fields, conflictsWithRecall, status: isLive(previous) ? previous.status ?? {} : undefined };
-}
-
-/** Returns the changed fields of the pod template, relative to it. */
-export function templateChanges({ type, fields }: Change): string[] {
-  const prefix = type === 'CronJob' ? 'spec.jobTemplate.spec.template.' : 'spec.template.';
-  return fields.filter((field) => field.startsWith(prefix) && field !== `${prefix}spec.serviceAccount`)
-    .map((field) => field.slice(prefix.length).replace(/^spec\./, ''));
 }

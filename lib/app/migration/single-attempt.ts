@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { RECORD_MIGRATION } from '../../analysis/updates';
+import { RECORD_MIGRATION } from '../../analysis/objects';
 import type { RunProps } from '../../workload';
 
 /** The default of Kubernetes, for pods that end before the command has started, as by an eviction while they wait. */

@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Construct } from 'constructs';
-import { SECRET_VOLUME } from '../../analysis/updates';
+import { SECRET_VOLUME } from '../../analysis/objects';
 import { Defaults, digest, warn } from '../../core';
 import { ConditionalScope, isInTree } from '../../core/manifest';
 import { volumeName } from '../../pod';

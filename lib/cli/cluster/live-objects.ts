@@ -1,7 +1,7 @@
-import { KubeObject, displayName, typeOf } from '../../analysis/objects';
 import {
-  ObjectSet, hasUpgradeRecord, idOf, inNamespace, isControllerConfig, isVersioned, listed, namespaceOf, wasApplied,
-} from '../../analysis/updates';
+  KubeObject, ObjectSet, displayName, idOf, inNamespace, isControllerConfig, isVersioned, namespaceOf, typeOf,
+} from '../../analysis/objects';
+import { hasUpgradeRecord, listed, wasApplied } from '../../analysis/updates';
 import type { ClusterReader } from './reader';
 
 /** The resources whose removal has a rule, and those that rules read as context. */

@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../analysis/objects';
+import type { KubeObject, ObjectSet } from '../../analysis/objects';
 import { TASK_LABEL, constructName, isOfTeam } from '../progress/diagnosis';
-import type { ObjectSet } from '../../analysis/updates';
 import { InputError } from '../terminal';
 import { CHECK_PLACE } from './names';
 

@@ -1,5 +1,4 @@
-import { KubeObject, displayName } from '../../analysis/objects';
-import { Reference, targetsOfPod } from '../../analysis/updates';
+import { KubeObject, Reference, displayName, targetsOfPod } from '../../analysis/objects';
 import { oneCalled } from '../cluster';
 import { InputError } from '../terminal';
 import { PRODUCTS, Product, WANT } from './products';

@@ -1,6 +1,6 @@
-import type { KubeObject } from '../../analysis/objects';
+import { FIRST_DATABASE, KubeObject, ObjectSet, isOfMembers } from '../../analysis/objects';
 import { isReady } from '../progress/diagnosis';
-import { FIRST_DATABASE, ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
+import { controllerConfigOf } from '../../analysis/updates';
 import { Session, confirmEmptying, oneCalled } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import { clientOf } from './clients';

@@ -1,6 +1,5 @@
 import { createHash } from 'crypto';
-import type { KubeObject } from '../../analysis/objects';
-import { componentOf } from '../../analysis/updates';
+import { KubeObject, componentOf } from '../../analysis/objects';
 import { ManifestSource, objectsOf } from './manifest-source';
 
 const DIGEST_LENGTH = 12;

@@ -1,6 +1,5 @@
 import { SourceChart, hasMark, isSameChart, markOf, marksOn } from './rules';
-import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, idOf } from '../../analysis/updates';
+import { KubeObject, ObjectSet, idOf } from '../../analysis/objects';
 import type { Site } from './site';
 
 /** Gives the existing objects of charts their marks. Those of other sources remain, unless it takes them over. */

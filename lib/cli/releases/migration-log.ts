@@ -1,7 +1,6 @@
 import { hasCommandStarted, isMigration } from './rules';
-import type { KubeObject } from '../../analysis/objects';
+import { KubeObject, ObjectSet, namespaceOf } from '../../analysis/objects';
 import { constructName, hasEnded, linesOf, mainContainerOf, statusesOf } from '../progress/diagnosis';
-import { ObjectSet, namespaceOf } from '../../analysis/updates';
 import type { ClusterReader } from '../cluster';
 import type { Narrator } from '../progress';
 import { InputError, forTerminal } from '../terminal';

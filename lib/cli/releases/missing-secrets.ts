@@ -1,5 +1,6 @@
 import { declaredSecrets, missingKeys } from './rules';
-import { Finding, ObjectSet, finding, idOf } from '../../analysis/updates';
+import { ObjectSet, idOf } from '../../analysis/objects';
+import { Finding, finding } from '../../analysis/updates';
 import { commandFor, sessionIn } from '../cluster';
 import { InputError } from '../terminal';
 import type { Site } from './site';

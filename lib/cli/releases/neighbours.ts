@@ -1,6 +1,6 @@
 import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, managerOf } from './rules';
-import { KubeObject, displayName } from '../../analysis/objects';
-import { ObjectSet, idOf, listed } from '../../analysis/updates';
+import { KubeObject, ObjectSet, displayName, idOf } from '../../analysis/objects';
+import { listed } from '../../analysis/updates';
 import { unclearData } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import type { Plan } from './plan';

@@ -1,7 +1,7 @@
 import { areUntouched, constructOf, hasMadeWay, heldBack, isComplete, startOrder } from './rules';
-import type { KubeObject } from '../../analysis/objects';
+import { KubeObject, idOf } from '../../analysis/objects';
 import { Snapshot, State, constructName } from '../progress/diagnosis';
-import { idOf, listed } from '../../analysis/updates';
+import { listed } from '../../analysis/updates';
 import type { Approved } from './preparation';
 
 /** What an ordered apply needs of the rollout. */

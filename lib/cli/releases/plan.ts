@@ -2,11 +2,11 @@ import {
   Inventory, Leftovers, isDisposable, isMigration, isOwnField, isWorkload, leftoversOf, releasedReplicas,
   replacedMigrations, summaryOf,
 } from './rules';
-import { KubeObject, commandLine, displayName } from '../../analysis/objects';
+import { KubeObject, commandLine, differences, displayName, idOf, isVersioned } from '../../analysis/objects';
 import { hasFailed } from '../progress/diagnosis';
 import {
-  Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, differences, finding, idOf, isVersioned, kubectl,
-  lastApplied, recallConflict, remnantsOf,
+  Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, finding, kubectl, lastApplied, recallConflict,
+  remnantsOf,
 } from '../../analysis/updates';
 import { isContext } from '../cluster';
 import { findingLines } from '../manifests';

@@ -1,8 +1,8 @@
 import {
   ChartRecord, Owners, hasMark, recordAfter, recordBefore, replacedMigrations, reportedIn, withoutTaken,
 } from './rules';
-import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
+import { KubeObject, ObjectSet, differences, idFor, idOf, namespaceOf } from '../../analysis/objects';
+import { failures } from '../../analysis/updates';
 import { recordNamespace, resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';

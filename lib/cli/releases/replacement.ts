@@ -1,6 +1,6 @@
 import { Inventory, Replaced, hasCommandStarted, lastAttemptOf, replacedMigrations } from './rules';
-import { KubeObject, commandLine, displayName } from '../../analysis/objects';
-import { ObjectSet, listed, namespaceOf } from '../../analysis/updates';
+import { KubeObject, ObjectSet, commandLine, displayName, namespaceOf } from '../../analysis/objects';
+import { listed } from '../../analysis/updates';
 import type { Narrator } from '../progress';
 import { Waiting } from '../system';
 import type { MigrationLog } from './migration-log';

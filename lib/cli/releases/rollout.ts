@@ -2,9 +2,9 @@ import {
   OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isOwnedBy, isSameChart, leftoversOf,
   recordAfter, recordApplied, recordReported, reportedIn, restricts, rollbackOf, superseded, unwellIn, withExpiredJobs,
 } from './rules';
-import { KubeObject, displayName } from '../../analysis/objects';
+import { KubeObject, ObjectSet, componentOf, displayName, idOf } from '../../analysis/objects';
 import { Snapshot, State, unappliedField } from '../progress/diagnosis';
-import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
+import { listed } from '../../analysis/updates';
 import { Narrator, POLL_MS, Reading, failedIn, logsOfFailure, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';
 import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../terminal';

@@ -1,6 +1,6 @@
 import { SecretUse, secretUses, stalePods } from './rules';
-import { KubeObject, commandLine } from '../../analysis/objects';
-import { ObjectSet, idOf, listed, namespaceOf } from '../../analysis/updates';
+import { KubeObject, ObjectSet, commandLine, idOf, namespaceOf } from '../../analysis/objects';
+import { listed } from '../../analysis/updates';
 import { InputError, forTerminal } from '../terminal';
 import type { Site } from './site';
 

@@ -1,7 +1,6 @@
 import { declaredSecrets } from './rules';
-import type { KubeObject } from '../../analysis/objects';
+import { KubeObject, ObjectSet, idOf, namespaceOf } from '../../analysis/objects';
 import { constructName } from '../progress/diagnosis';
-import { ObjectSet, idOf, namespaceOf } from '../../analysis/updates';
 import { commandFor, secretCalled, sessionIn } from '../cluster';
 import { differenceIn, findLocation, readSecretBackup, secretBackupsIn, storeSecrets } from '../stores';
 import { Invocation, stopAt } from '../terminal';

@@ -1,8 +1,7 @@
 import {
   Division, Inventory, SourceChart, chartsOf, isDisposable, isOwnedBy, isSameChart, marksOn,
 } from './rules';
-import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, idOf, isVersioned } from '../../analysis/updates';
+import { KubeObject, ObjectSet, idOf, isVersioned } from '../../analysis/objects';
 import { ClusterReader, Kubectl, RELATED, Session, resourceOf, withFinishedJobs } from '../cluster';
 import { Reading, StatusReader } from '../progress';
 import type { Invocation } from '../terminal';

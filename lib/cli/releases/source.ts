@@ -1,8 +1,8 @@
 import { existsSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
 import { OBJECT_FILE, Source, repositoryOf } from './rules';
-import { KubeObject, displayName } from '../../analysis/objects';
-import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
+import { KubeObject, componentOf, differences, displayName, hookOf, idOf, inNamespace } from '../../analysis/objects';
+import { Finding, finding, listed } from '../../analysis/updates';
 import { ClusterReader, resourceOf } from '../cluster';
 import { Manifests, readManifests } from '../manifests';
 import { InputError, Invocation } from '../terminal';

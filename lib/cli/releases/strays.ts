@@ -1,6 +1,6 @@
 import { Inventory, Owners, currentEntries, isRecorded, refersTo } from './rules';
-import type { KubeObject } from '../../analysis/objects';
-import { LAST_APPLIED, ObjectSet, idOf, isVersioned, wasApplied } from '../../analysis/updates';
+import { KubeObject, ObjectSet, idOf, isVersioned } from '../../analysis/objects';
+import { LAST_APPLIED, wasApplied } from '../../analysis/updates';
 import { RELATED, WITH_DATA, ofSameApplication, resourceOf } from '../cluster';
 
 /** The objects beside the manifests that the gate must consider, although nothing proves that they have left them. */

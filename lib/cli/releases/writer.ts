@@ -1,6 +1,6 @@
 import { hasRunningJob, releasedReplicas } from './rules';
-import { KubeObject, displayName } from '../../analysis/objects';
-import { ObjectSet, RECALL_MANAGER, idOf, listed, recallConflict, withoutContent } from '../../analysis/updates';
+import { KubeObject, ObjectSet, displayName, idOf } from '../../analysis/objects';
+import { RECALL_MANAGER, listed, recallConflict, withoutContent } from '../../analysis/updates';
 import { CallOptions, Session, resourceOf } from '../cluster';
 import { Waiting } from '../system';
 import { InputError } from '../terminal';

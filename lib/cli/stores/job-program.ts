@@ -1,6 +1,5 @@
 import { randomBytes } from 'crypto';
-import { KubeObject, podTemplateOf } from '../../analysis/objects';
-import { backedUpSecrets } from '../../analysis/updates';
+import { KubeObject, backedUpSecrets, podTemplateOf } from '../../analysis/objects';
 import { Lister, PodObjects, listingObjects } from './listing-pod';
 import { Location, STORE_VOLUME } from './location';
 

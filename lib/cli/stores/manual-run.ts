@@ -1,8 +1,7 @@
 import { randomBytes } from 'crypto';
 import { hasStarted } from '../releases/rules';
-import type { KubeObject } from '../../analysis/objects';
+import { HIBERNATED, KubeObject, ObjectSet, componentOf, idFor } from '../../analysis/objects';
 import { constructName, isRunningJob } from '../progress/diagnosis';
-import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../analysis/updates';
 import { CHECK_PLACE, Session, nameAndSources, oneCalled, openSession } from '../cluster';
 import { POLL_MS, StatusReader, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';

@@ -1,8 +1,8 @@
 // The backups of the declared Secrets (secret_job.py), which only a pod can read.
 import { creatorOf } from '../releases/rules';
-import { KubeObject } from '../../analysis/objects';
+import { KubeObject, ObjectSet, backedUpSecrets } from '../../analysis/objects';
 import { constructName } from '../progress/diagnosis';
-import { ObjectSet, backedUpSecrets, listed } from '../../analysis/updates';
+import { listed } from '../../analysis/updates';
 import { Changes, SecretStore, Session, secretCalled, valuesOf } from '../cluster';
 import { InputError, Invocation } from '../terminal';
 import { resticReader } from './job-program';

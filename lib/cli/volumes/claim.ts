@@ -1,6 +1,5 @@
-import { KubeObject, claimsOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
+import { KubeObject, claimsOf, componentOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
 import { hasEnded } from '../progress/diagnosis';
-import { componentOf } from '../../analysis/updates';
 import type { Session } from '../cluster';
 import type { Server } from '../databases';
 import { Command, InputError, Invocation } from '../terminal';

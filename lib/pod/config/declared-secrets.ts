@@ -1,7 +1,6 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { podTemplateOf } from '../../analysis/objects';
-import { DECLARED_SECRETS, componentOf, targetsOfPod } from '../../analysis/updates';
+import { DECLARED_SECRETS, componentOf, podTemplateOf, targetsOfPod } from '../../analysis/objects';
 import { Slot } from '../../core';
 import { alsoAnnotateLate } from '../../core/manifest';
 

@@ -1,7 +1,8 @@
 import { DatabaseEngine, PostgresVersion } from '../../../lib';
 import { OldFailures } from '../../../lib/cli/releases/rules';
 import { statusOf } from '../../../lib/cli/progress/diagnosis';
-import { ObjectSet, analyzeUpdate, remnantsOf } from '../../../lib/analysis/updates';
+import { ObjectSet } from '../../../lib/analysis/objects';
+import { analyzeUpdate, remnantsOf } from '../../../lib/analysis/updates';
 import { planOf } from '../../../lib/cli/releases/plan';
 import { aDatabase, aWorker } from '../../given';
 import { Build, beside, clusterAfter, deployed, manifestsOf } from './given';

@@ -1,7 +1,7 @@
 import { App, Chart } from 'cdk8s';
 import { Aftermath, ChartRecord, Inventory, recordAfter, recordApplied, recordBefore } from '../../../lib/cli/releases/rules';
-import type { KubeObject } from '../../../lib/analysis/objects';
-import { LAST_APPLIED, ObjectSet, idOf, inNamespace } from '../../../lib/analysis/updates';
+import { KubeObject, ObjectSet, idOf, inNamespace } from '../../../lib/analysis/objects';
+import { LAST_APPLIED } from '../../../lib/analysis/updates';
 import { aLenientChart, warningsOf, withoutDigest } from '../../given';
 
 export type Build = (chart: Chart) => unknown;

@@ -1,7 +1,8 @@
 import { ApiObject } from 'cdk8s';
 import { Connection, Expose, FileSource, Ordering } from '../../../lib';
 import { Inventory, leftoversOf } from '../../../lib/cli/releases/rules';
-import { isKept, isVersioned } from '../../../lib/analysis/updates';
+import { isVersioned } from '../../../lib/analysis/objects';
+import { isKept } from '../../../lib/analysis/updates';
 import { aStore } from '../../backup/given';
 import { aDatabase, aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker } from '../../given';
 import { Build, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf, recordOf } from './given';

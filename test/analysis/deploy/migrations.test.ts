@@ -1,8 +1,7 @@
 import { Chart } from 'cdk8s';
 import { Connection, MigrationProps, Rollout } from '../../../lib';
 import { hasMadeWay, hasStarted, heldBack, lastAttemptOf, replacedMigrations } from '../../../lib/cli/releases/rules';
-import type { KubeObject } from '../../../lib/analysis/objects';
-import { ObjectSet } from '../../../lib/analysis/updates';
+import { KubeObject, ObjectSet } from '../../../lib/analysis/objects';
 import { aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker, withoutDigest } from '../../given';
 import { Build, beside, deployed, manifestsOf, namesOf, podOf } from './given';
 

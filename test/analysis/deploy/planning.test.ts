@@ -1,7 +1,7 @@
 import { BootstrapJob } from '../../../lib';
 import { ProbeWatch, chartsOf, managerOf, releasedReplicas, startOrder } from '../../../lib/cli/releases/rules';
 import type { Status } from '../../../lib/cli/progress/diagnosis';
-import { ObjectSet } from '../../../lib/analysis/updates';
+import { ObjectSet } from '../../../lib/analysis/objects';
 import { aDatabase, aWebApp, aWorker } from '../../given';
 import { NOTHING, clusterAfter, manifestsOf, namesOf } from './given';
 

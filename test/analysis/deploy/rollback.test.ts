@@ -4,7 +4,8 @@ import {
   AppSecret, PersistentFolder, ValkeyPurpose, Volume,
 } from '../../../lib';
 import { Aftermath, rollbackOf } from '../../../lib/cli/releases/rules';
-import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
+import { ObjectSet, idOf } from '../../../lib/analysis/objects';
+import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { planOf } from '../../../lib/cli/releases/plan';
 import { liveObjects } from '../../../lib/cli/cluster/live-objects';
 import { aStore } from '../../backup/given';

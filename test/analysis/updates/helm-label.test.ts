@@ -1,5 +1,5 @@
-import { LIBRARY_MARK, podTemplateOf } from '../../../lib/analysis/objects';
-import { ObjectSet, componentOf, controllerConfigOf } from '../../../lib/analysis/updates';
+import { LIBRARY_MARK, ObjectSet, componentOf, podTemplateOf } from '../../../lib/analysis/objects';
+import { controllerConfigOf } from '../../../lib/analysis/updates';
 import { aChart, aDatabase, aMigration, aWebApp, objectsOf } from '../../given';
 
 const byHelm = ({ metadata, ...object }: any): any =>

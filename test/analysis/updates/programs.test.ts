@@ -1,6 +1,6 @@
 import { readFileSync as read } from 'fs';
 import * as fc from 'fast-check';
-import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
+import { withoutHookPrograms } from '../../../lib/analysis/objects';
 import { compactPython, stripPython, stripShell } from '../../../lib/pod/config';
 import { sampleOf } from '../../sweep';
 

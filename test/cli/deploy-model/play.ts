@@ -1,7 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'fs';
 import { dirname, join } from 'path';
-import type { KubeObject } from '../../../lib/analysis/objects';
-import { ObjectSet, idOf } from '../../../lib/analysis/updates';
+import { KubeObject, ObjectSet, idOf } from '../../../lib/analysis/objects';
 import { contentOf } from './items';
 import { Referee } from './referee';
 import { Step, sequenceOf } from './sequence';

@@ -1,5 +1,4 @@
-import { KubeObject, displayName } from '../../../lib/analysis/objects';
-import { ObjectSet, idOf } from '../../../lib/analysis/updates';
+import { KubeObject, ObjectSet, displayName, idOf } from '../../../lib/analysis/objects';
 import { IMAGES, containerOf, contentOf, isBroken, versionOf } from './items';
 import type { Outcome } from './play';
 import type { Step } from './sequence';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'util';
-import type { KubeObject } from '../../../lib/analysis/objects';
-import { LAST_APPLIED, idOf } from '../../../lib/analysis/updates';
+import { KubeObject, idOf } from '../../../lib/analysis/objects';
+import { LAST_APPLIED } from '../../../lib/analysis/updates';
 import type { CommandResult } from '../../../lib/cli/system/process';
 import { Start, observed, withReports } from './controllers';
 

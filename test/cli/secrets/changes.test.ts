@@ -3,7 +3,7 @@ import { AppSecret, BackupStore, EnvFrom, Variable } from '../../../lib';
 import {
   KEY_CHANGES, SECRETS_MANAGER, changedAt, declaredSecrets, keyChangesAfter,
 } from '../../../lib/cli/releases/rules';
-import { ObjectSet } from '../../../lib/analysis/updates';
+import { ObjectSet } from '../../../lib/analysis/objects';
 import { checkChanges, checkOwner } from '../../../lib/cli/commands/secrets/guards';
 import { keyStates, rowsOf } from '../../../lib/cli/commands/secrets/listing';
 import { Readers } from '../../../lib/cli/commands/secrets/readers';

@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../../lib/analysis/objects';
-import { ObjectSet } from '../../../lib/analysis/updates';
+import { KubeObject, ObjectSet } from '../../../lib/analysis/objects';
 import { podsOf, sourcesOf } from '../../../lib/cli/commands/logs/sources';
 import { workloadsCalled } from '../../../lib/cli/cluster/workloads';
 import { clusterAfter, manifestsOf, podOf } from '../../analysis/deploy/given';

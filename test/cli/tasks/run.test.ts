@@ -4,10 +4,11 @@ import { setTimeout } from 'timers/promises';
 import { Chart, Size } from 'cdk8s';
 import * as fc from 'fast-check';
 import { PersistentFolder, Volume } from '../../../lib';
-import { KubeObject, containersOf, followsPodsOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
+import {
+  KubeObject, ObjectSet, containersOf, followsPodsOf, podTemplateOf, selects,
+} from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/cli/progress/diagnosis';
-import { ObjectSet } from '../../../lib/analysis/updates';
 import { END_LINE, afterAttach } from '../../../lib/cli/commands/run/launcher';
 import { Plan, TaskObjects } from '../../../lib/cli/commands/run/plan';
 import type { Process } from '../../../lib/cli/cluster/tasks/pod';

@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
 import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../../../lib';
-import { FIRST_DATABASE } from '../../../lib/analysis/updates';
+import { FIRST_DATABASE } from '../../../lib/analysis/objects';
 import { objectOf, objectsOf } from '../../declared';
 import { VERIFYING, HOME, aChart, aDatabase, aWebApp } from '../../given';
 

@@ -1,4 +1,4 @@
-import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
+import { withoutHookPrograms } from '../../../lib/analysis/objects';
 import { ROLLED_SECONDS, ROLLOUT_SECONDS, SETTLED_SECONDS } from './time-budgets';
 import { KubeObject, NAMESPACE, apply, find, get, isReady, kubectl, list, waitFor } from './cluster';
 import type { EngineUnderTest, Settled } from './engine-under-test';

@@ -1,6 +1,4 @@
-import type { KubeObject } from '../../objects';
-import { componentOf } from '../library-objects';
-import { ObjectSet, namespaceOf } from '../object-set';
+import { KubeObject, ObjectSet, componentOf, namespaceOf } from '../../objects';
 import { servicesIn } from './services';
 import { settingsOf } from './settings';
 

@@ -1,7 +1,5 @@
-import type { KubeObject } from '../../objects';
+import { KubeObject, ObjectSet, ROUTES, idFor, mapsIn, namespaceOf } from '../../objects';
 import { Network, itemsOf } from '../../reachability';
-import { ObjectSet, idFor, namespaceOf } from '../object-set';
-import { ROUTES, mapsIn } from '../references';
 import { Backend, backendsOf } from './services';
 
 /** A way into the cluster: an Ingress, a route, a load balancer or a node port. */

@@ -1,7 +1,5 @@
-import type { KubeObject } from '../../objects';
+import { KubeObject, ObjectSet, idFor, mapsIn, namespaceOf } from '../../objects';
 import type { Endpoint, EndpointPort, Network } from '../../reachability';
-import { ObjectSet, idFor, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 
 /** A destination of a Service. */
 export interface Backend {

@@ -1,7 +1,5 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../objects';
+import { KubeObject, ObjectSet, containersOf, mapsIn, podTemplateOf, referencesIn } from '../../objects';
 import { itemsOf } from '../../reachability';
-import { ObjectSet } from '../object-set';
-import { mapsIn, referencesIn } from '../references';
 
 /** Returns the command lines of a workload, and its variables and files as `name=content`. They may have secrets, so they are only searched. */
 export function settingsOf(object: KubeObject, objects: ObjectSet): string[] {

@@ -1,10 +1,8 @@
-import { KubeObject, podTemplateOf } from '../../objects';
+import {
+  KubeObject, ObjectSet, componentOf, differences, idFor, isOfMembers, mapsIn, namespaceOf, podTemplateOf,
+} from '../../objects';
 import { claimTemplatesOf } from '../claims';
-import { differences } from '../differences';
 import { Finding, finding } from '../finding';
-import { componentOf, isOfMembers } from '../library-objects';
-import { ObjectSet, idFor, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 const INSTANCE = 'app.kubernetes.io/instance';

@@ -1,6 +1,6 @@
 import { Finding, finding, kubectl } from '../finding';
-import { idOf, namespaceOf } from '../object-set';
-import { Change, Update, templateChanges } from '../update';
+import { idOf, namespaceOf, templateChanges } from '../../objects';
+import { Change, Update } from '../update';
 
 /** A webhook copies these annotations of a ServiceAccount into a pod, when that is created. */
 const INJECTED = ['eks.amazonaws.com/role-arn', 'azure.workload.identity/client-id'];

@@ -1,7 +1,5 @@
-import { KubeObject, commandLine } from '../../objects';
+import { KubeObject, ObjectSet, commandLine, idFor, mapsIn, namespaceOf } from '../../objects';
 import { Finding, finding } from '../finding';
-import { ObjectSet, idFor, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 import { CNPG_CLUSTER } from './cloudnative-pg';
 

@@ -1,8 +1,6 @@
-import { KubeObject, typeOf } from '../../objects';
+import { KubeObject, differs, idFor, namespaceOf, typeOf } from '../../objects';
 import { growth } from '../claims';
-import { differs } from '../differences';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { idFor, namespaceOf } from '../object-set';
 import { versionOf } from '../products';
 import type { Change, Update } from '../update';
 

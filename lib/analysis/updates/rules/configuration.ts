@@ -1,10 +1,9 @@
-import { displayName, typeOf } from '../../objects';
-import { CALLED_BY_API_SERVER } from '../dependencies';
+import {
+  CALLED_BY_API_SERVER, Provider, Reference, componentOf, displayName, hasController, idOf, keysOf, providersIn,
+  referencesIn, templateChanges, typeOf,
+} from '../../objects';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { componentOf, hasController } from '../library-objects';
-import { idOf } from '../object-set';
-import { Provider, Reference, keysOf, providersIn, referencesIn } from '../references';
-import { Change, Update, templateChanges } from '../update';
+import { Change, Update } from '../update';
 import { changesOnlyRestore } from './backups';
 import { isKept } from './removals';
 

@@ -1,10 +1,10 @@
-import { KubeObject, displayName } from '../../objects';
+import {
+  CALLED_BY_API_SERVER, KubeObject, ObjectSet, dependenciesOf, displayName, idFor, idOf, namespaceOf,
+} from '../../objects';
 import { ALL_PORTS, Direction, Endpoint, EndpointPort, Network, decide, reaches } from '../../reachability';
 import { servicesNamedBy } from '../clients/calls';
 import { entriesOf } from '../clients/entries';
 import { Backend, backendsOf } from '../clients/services';
-import { CALLED_BY_API_SERVER, dependenciesOf } from '../dependencies';
-import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 
 /** The objects and their policies at one time. */
 export interface State {

@@ -1,8 +1,7 @@
-import { KubeObject, podTemplateOf } from '../../objects';
+import {
+  KubeObject, ObjectSet, componentOf, idOf, isController, mapsIn, namespaceOf, podTemplateOf, targetsOfPod,
+} from '../../objects';
 import { Finding, finding, listed } from '../finding';
-import { componentOf, isController } from '../library-objects';
-import { ObjectSet, idOf, namespaceOf } from '../object-set';
-import { mapsIn, targetsOfPod } from '../references';
 import type { Update } from '../update';
 import { hasRestoreSource } from './backups';
 import { controllerConfigOf } from './irreversible';

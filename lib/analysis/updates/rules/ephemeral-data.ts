@@ -1,10 +1,7 @@
-import { KubeObject, podTemplateOf } from '../../objects';
+import { KubeObject, idOf, isController, isOfMembers, mapsIn, podTemplateOf } from '../../objects';
 import { claimTemplatesOf, folderOf } from '../claims';
 import { Finding, finding } from '../finding';
-import { isController, isOfMembers } from '../library-objects';
-import { idOf } from '../object-set';
 import { storeNameOf, versionOf } from '../products';
-import { mapsIn } from '../references';
 import type { Update } from '../update';
 
 const STOPS_PODS = ['restart', 'recreated', 'pods-stopped'];

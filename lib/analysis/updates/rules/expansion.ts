@@ -1,7 +1,6 @@
 import { claimPairs, growth, sizeOf } from '../claims';
 import { Finding, FindingDetails, finding, kubectl } from '../finding';
-import { componentOf, expansionOf, isOfMembers } from '../library-objects';
-import { idFor } from '../object-set';
+import { componentOf, expansionOf, idFor, isOfMembers } from '../../objects';
 import type { Change, Update } from '../update';
 
 /** Changes of the sizes to which the library expands the claims of a StatefulSet. */

@@ -1,9 +1,8 @@
-import { KubeObject, podTemplateOf } from '../../objects';
-import { differences } from '../differences';
+import {
+  KubeObject, ObjectSet, differences, followsRollout, idFor, idOf, isOfMembers, mapsIn, namespaceOf, podTemplateOf,
+  targetsOfPod,
+} from '../../objects';
 import { Finding, finding, listed } from '../finding';
-import { followsRollout, isOfMembers } from '../library-objects';
-import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
-import { mapsIn, targetsOfPod } from '../references';
 import type { Update } from '../update';
 import { CNPG_CLUSTER } from './cloudnative-pg';
 

@@ -1,8 +1,6 @@
-import { KubeObject, typeOf } from '../../objects';
+import { KubeObject, ObjectSet, componentOf, namespaceOf, typeOf } from '../../objects';
 import { Finding, finding } from '../finding';
 import { doSameWork } from '../job-work';
-import { componentOf } from '../library-objects';
-import { ObjectSet, namespaceOf } from '../object-set';
 import { Update, runsInUpdate } from '../update';
 
 /** A `Migration` or a `OneOffJob` is named by its whole pod, so even a new default runs it. */

@@ -1,9 +1,6 @@
-import type { KubeObject } from '../../objects';
+import { KubeObject, idFor, idOf, isOfMembers, mapsIn, namespaceOf, referencesIn } from '../../objects';
 import { membersOf } from '../claims';
 import { Finding, finding, kubectlIn, listed } from '../finding';
-import { isOfMembers } from '../library-objects';
-import { idFor, idOf, namespaceOf } from '../object-set';
-import { mapsIn, referencesIn } from '../references';
 import type { Change, Update } from '../update';
 import { controllerConfigOf } from './irreversible';
 

@@ -1,7 +1,5 @@
-import { containersOf } from '../../objects';
+import { containersOf, isOfMembers, mapsIn } from '../../objects';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
-import { isOfMembers } from '../library-objects';
-import { mapsIn } from '../references';
 import type { Change } from '../update';
 
 const ZONE = 'topology.kubernetes.io/zone';

@@ -1,8 +1,8 @@
-import { KubeObject, containersOf, isGate, podTemplateOf } from '../../objects';
-import { differences } from '../differences';
+import {
+  KubeObject, containersOf, differences, isGate, namespaceOf, podTemplateOf, templateChanges,
+} from '../../objects';
 import { Finding, finding } from '../finding';
-import { namespaceOf } from '../object-set';
-import { Update, templateChanges } from '../update';
+import { Update } from '../update';
 
 /** The fields of a container that determine what a migration does. */
 const OF_MIGRATION = ['image', 'command', 'args', 'env', 'envFrom'];

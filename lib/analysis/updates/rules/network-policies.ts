@@ -1,11 +1,11 @@
-import { KubeObject, displayName, podTemplateOf, selects } from '../../objects';
+import {
+  KubeObject, USAGE_SIDECAR, componentOf, displayName, namespaceOf, podTemplateOf, selects,
+} from '../../objects';
 import {
   ALL_PORTS, DIRECTIONS, Direction, Endpoint, EndpointPort, InterruptedFlow, NAMESPACE_NAME, Network, RulePeer, decide, exampleLabels,
   formatSelector, interruptedFlows, networkOf, requirementsOf,
 } from '../../reachability';
 import { Finding, finding, kubectlIn } from '../finding';
-import { USAGE_SIDECAR, componentOf } from '../library-objects';
-import { namespaceOf } from '../object-set';
 import type { Update } from '../update';
 import { changesStore } from './backups';
 import { DeniedClient, deniedClients } from './denied-clients';

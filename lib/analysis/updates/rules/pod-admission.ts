@@ -1,7 +1,7 @@
-import { KubeObject, containersOf, parseQuantity, podTemplateOf } from '../../objects';
-import { mapsIn } from '../dependencies';
+import {
+  KubeObject, ObjectSet, containersOf, idFor, idOf, mapsIn, namespaceOf, parseQuantity, podTemplateOf,
+} from '../../objects';
 import { Finding, finding } from '../finding';
-import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import type { Update } from '../update';
 import { FORMATS } from '../validity/field-check';
 

@@ -1,9 +1,8 @@
-import { KubeObject, podTemplateOf, selects } from '../../objects';
+import {
+  KubeObject, differences, differs, mapsIn, podTemplateOf, rejectedFields, selects, valueAt,
+} from '../../objects';
 import { claimNames, claimPairs, claimTemplatesOf, growth, membersOf, retainVolumes, sizeOf } from '../claims';
-import { differences, differs, valueAt } from '../differences';
 import { Finding, FindingDetails, finding, kubectl, kubectlIn, listed } from '../finding';
-import { rejectedFields } from '../immutable-fields';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 import { expandInstead } from './expansion';
 import { invalidFields } from './validity';

@@ -1,12 +1,12 @@
-import { KubeObject, POD_NAME_LABEL, containersOf, displayName, podTemplateOf, typeOf } from '../../objects';
+import {
+  KubeObject, POD_NAME_LABEL, containersOf, differs, displayName, hookOf, idOf, isOfMembers, namespaceOf, podTemplateOf,
+  typeOf,
+} from '../../objects';
 import { claimNames, claimTemplatesOf, membersOf, retainVolumes } from '../claims';
 import { servicesNamedBy } from '../clients/calls';
-import { differs } from '../differences';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { isOfMembers } from '../library-objects';
-import { idOf, namespaceOf } from '../object-set';
 import { imageName } from '../products';
-import { Change, Update, hookOf } from '../update';
+import { Change, Update } from '../update';
 import { CNPG_CLUSTER } from './cloudnative-pg';
 import { customLoss } from './custom-resources';
 import { mounts } from './volumes';

@@ -1,7 +1,7 @@
-import { KubeObject, MERGE_KEYS, containersOf, isStandard, podTemplateOf, typeOf } from '../../objects';
-import { differences } from '../differences';
+import {
+  KubeObject, MERGE_KEYS, containersOf, differences, isStandard, mapsIn, podTemplateOf, typeOf,
+} from '../../objects';
 import { Finding, finding } from '../finding';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 /** What a server-side apply adds to the key. The API server itself rejects a key twice in the other lists. */

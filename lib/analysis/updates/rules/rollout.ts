@@ -1,10 +1,10 @@
-import { containersOf, followsPodsOf, podTemplateOf, claimsOf } from '../../objects';
+import {
+  claimsOf, containersOf, differences, followsPodsOf, hasController, idFor, isController, namespaceOf, podTemplateOf,
+  templateChanges, withoutHookPrograms,
+} from '../../objects';
 import { growth, membersOf } from '../claims';
-import { differences } from '../differences';
 import { Finding, finding, kubectl, kubectlIn, listed } from '../finding';
-import { hasController, isController, withoutHookPrograms } from '../library-objects';
-import { idFor, namespaceOf } from '../object-set';
-import { Change, Update, templateChanges } from '../update';
+import { Change, Update } from '../update';
 import { isRejected } from './rejections';
 
 const ENFORCE = 'pod-security.kubernetes.io/enforce';

@@ -1,7 +1,5 @@
-import { KubeObject, displayName, typeOf } from '../../objects';
-import { differences, differs } from '../differences';
+import { KubeObject, ROUTES, differences, differs, displayName, mapsIn, typeOf } from '../../objects';
 import { Finding, finding, kubectl } from '../finding';
-import { ROUTES, mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 const ANY_HOST = '*';

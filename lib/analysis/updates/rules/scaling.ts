@@ -1,8 +1,9 @@
-import { KubeObject, containersOf, selects } from '../../objects';
+import {
+  HIBERNATED, KubeObject, ObjectSet, WHEN_SCALED, componentOf, containersOf, hasController, idFor, idOf, isController,
+  isOfMembers, namespaceOf, selects,
+} from '../../objects';
 import { claimNames, membersOf } from '../claims';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { HIBERNATED, WHEN_SCALED, componentOf, hasController, isController, isOfMembers } from '../library-objects';
-import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
 

@@ -1,7 +1,5 @@
-import { KubeObject, isMap } from '../../objects';
-import { mapsIn } from '../dependencies';
+import { KubeObject, ObjectSet, idOf, isMap, mapsIn } from '../../objects';
 import { Finding, finding } from '../finding';
-import { ObjectSet, idOf } from '../object-set';
 import type { Update } from '../update';
 
 /** Objects that have, or that refer to, a version that their CustomResourceDefinition doesn't serve after the update. */

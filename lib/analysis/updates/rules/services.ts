@@ -1,7 +1,5 @@
-import { KubeObject, containersOf, displayName, podTemplateOf } from '../../objects';
-import { differs } from '../differences';
+import { KubeObject, containersOf, differs, displayName, mapsIn, podTemplateOf } from '../../objects';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 /** Each type has the addresses of the types before it. */

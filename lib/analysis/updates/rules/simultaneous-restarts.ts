@@ -1,6 +1,5 @@
 import { Finding, finding, listed } from '../finding';
-import { isOfMembers } from '../library-objects';
-import { idOf } from '../object-set';
+import { idOf, isOfMembers } from '../../objects';
 import type { Update } from '../update';
 
 /** Each controller knows only its own cluster, so none waits for another. */

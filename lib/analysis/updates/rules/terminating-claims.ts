@@ -1,9 +1,6 @@
-import { KubeObject, podTemplateOf, typeOf } from '../../objects';
+import { KubeObject, hasController, idOf, mapsIn, namespaceOf, podTemplateOf, typeOf } from '../../objects';
 import { claimNames } from '../claims';
 import { Finding, finding, listed } from '../finding';
-import { hasController } from '../library-objects';
-import { idOf, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 import type { Update } from '../update';
 
 const RETAIN = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';

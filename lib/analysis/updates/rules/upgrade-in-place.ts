@@ -1,7 +1,5 @@
-import { KubeObject, podTemplateOf } from '../../objects';
+import { KubeObject, idFor, isOfMembers, namespaceOf, podTemplateOf } from '../../objects';
 import { Finding, finding } from '../finding';
-import { isOfMembers } from '../library-objects';
-import { idFor, namespaceOf } from '../object-set';
 import type { Change, Update } from '../update';
 
 export const UPGRADE_PAGE = 'docs/how-to/postgresql-upgrade.md';

@@ -1,8 +1,5 @@
-import type { KubeObject } from '../../objects';
+import { KubeObject, ObjectSet, componentOf, idFor, mapsIn, namespaceOf } from '../../objects';
 import { Finding, finding, kubectlIn } from '../finding';
-import { componentOf } from '../library-objects';
-import { ObjectSet, idFor, namespaceOf } from '../object-set';
-import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 const DATABASES = 16;

@@ -1,7 +1,6 @@
-import { KubeObject, podTemplateOf } from '../../objects';
+import { KubeObject, componentOf, isOfMembers, podTemplateOf } from '../../objects';
 import { claimTemplatesOf, dataMounts } from '../claims';
 import { Finding, FindingDetails, finding, kubectl } from '../finding';
-import { componentOf, isOfMembers } from '../library-objects';
 import { POSTGRESQL, Product, Version, imageName, productOf, versionOf } from '../products';
 import type { Change, Update } from '../update';
 import { UPGRADE_PAGE, upgradeInPlace } from './upgrade-in-place';

@@ -1,10 +1,8 @@
-import { containersOf, podTemplateOf } from '../../objects';
+import {
+  WHEN_SCALED, containersOf, differs, hasController, idFor, podTemplateOf, rejectedFields, valueAt,
+} from '../../objects';
 import { claimNames, claimPairs, claimTemplatesOf, dataMounts, folderOf, growth, retainVolumes, sizeOf } from '../claims';
-import { differs, valueAt } from '../differences';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
-import { rejectedFields } from '../immutable-fields';
-import { WHEN_SCALED, hasController } from '../library-objects';
-import { idFor } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
 import { expansion } from './expansion';

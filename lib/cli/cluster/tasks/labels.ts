@@ -1,7 +1,6 @@
-import { KubeObject, podTemplateOf, selects } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, podTemplateOf, selects } from '../../../analysis/objects';
 import type { LabelSet } from '../../../analysis/reachability';
 import { TASK_LABEL } from '../../progress/diagnosis';
-import type { ObjectSet } from '../../../analysis/updates';
 
 /** The owners of shared connections admit their clients by this label alone, in namespaces that we may not write to. */
 export const INSTANCE = 'app.kubernetes.io/instance';

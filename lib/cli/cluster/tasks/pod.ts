@@ -1,7 +1,8 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { claimsOf, containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf } from '../../../analysis/objects';
+import {
+  AWAIT_SERVERS, ObjectSet, claimsOf, containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf,
+} from '../../../analysis/objects';
 import { addedContainer, mainContainerOf } from '../../progress/diagnosis';
-import { AWAIT_SERVERS, ObjectSet } from '../../../analysis/updates';
 import { InputError } from '../../terminal';
 import type { Source } from './source';
 

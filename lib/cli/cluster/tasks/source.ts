@@ -1,6 +1,5 @@
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, isOfMembers, podTemplateOf } from '../../../analysis/objects';
 import { constructName, gatesOf, newestOf } from '../../progress/diagnosis';
-import { ObjectSet, isOfMembers } from '../../../analysis/updates';
 import { InputError } from '../../terminal';
 import { isProgram, workloadsCalled } from '../workloads';
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'fs';
-import { commandLine } from '../../../analysis/objects';
+import { commandLine, idOf, inNamespace } from '../../../analysis/objects';
 import { PLUGINS } from '../../../analysis/reachability';
 import {
-  Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace,
+  Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures,
 } from '../../../analysis/updates';
 import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, ProjectStage, Session, checkManifests, liveObjects, openSession } from '../../cluster';
 import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';

@@ -1,6 +1,5 @@
-import { KubeObject, commandLine } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, commandLine } from '../../../analysis/objects';
 import { TASK_LABEL } from '../../progress/diagnosis';
-import type { ObjectSet } from '../../../analysis/updates';
 import { NAMESPACE_OPTIONS, commandFor, openSession } from '../../cluster';
 import { Server, execIn, primaryOf, serverCalled } from '../../databases';
 import { Command, ExitCode, InputError } from '../../terminal';

@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, ObjectSet } from '../../../analysis/objects';
 import { isRunningJob, reportedReason } from '../../progress/diagnosis';
-import { ObjectSet } from '../../../analysis/updates';
 import { Session, WORKLOAD_RESOURCES, workloadsCalled } from '../../cluster';
 import { LogSource, lastJob, podsOf, sourcesOf } from './sources';
 

@@ -1,6 +1,5 @@
-import { KubeObject, containersOf, selects } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, containersOf, selects } from '../../../analysis/objects';
 import { addedContainer, mainContainerOf, newestOf, statusesOf, timeOf } from '../../progress/diagnosis';
-import type { ObjectSet } from '../../../analysis/updates';
 
 /** After this time, a crash no longer explains the state of a ready container. */
 const RECENT_CRASH_MS = 10 * 60 * 1000;

@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { generatedSecretNames } from '../../../analysis/updates';
+import { KubeObject, generatedSecretNames } from '../../../analysis/objects';
 import { moved } from './isolated-copy';
 
 /**

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'util';
 import { isMigration } from '../../releases/rules';
-import { displayName } from '../../../analysis/objects';
-import { idOf } from '../../../analysis/updates';
+import { displayName, idOf } from '../../../analysis/objects';
 import {
   NAMESPACE_OPTIONS, PREVIEW, Session, Synthesis, Variables, checkManifests, commandFor, openSession, variablesIn,
 } from '../../cluster';

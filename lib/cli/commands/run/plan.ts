@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, ObjectSet } from '../../../analysis/objects';
 import type { LabelSet } from '../../../analysis/reachability';
-import { ObjectSet } from '../../../analysis/updates';
 import {
   Process, Session, Source, WORKLOAD_RESOURCES, checkVolumes, jobOfTask, labelsOfPods, labelsOfTask, podOfTask,
   sourceOf, taskName, namespaceCalled,

@@ -1,6 +1,5 @@
-import { KubeObject } from '../../../analysis/objects';
+import { KubeObject, backedUpSecrets } from '../../../analysis/objects';
 import { constructName } from '../../progress/diagnosis';
-import { backedUpSecrets } from '../../../analysis/updates';
 import { Session, commandFor } from '../../cluster';
 import { runJobOf, secretBackupsIn } from '../../stores';
 import { ExitCode, Invocation } from '../../terminal';

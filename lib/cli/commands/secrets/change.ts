@@ -1,5 +1,6 @@
 import { constructName } from '../../progress/diagnosis';
-import { ObjectSet, listed } from '../../../analysis/updates';
+import { ObjectSet } from '../../../analysis/objects';
+import { listed } from '../../../analysis/updates';
 import { Changes, SecretStore, Session, commandFor, secretCalled, valuesOf } from '../../cluster';
 import { Reading, StatusReader } from '../../progress';
 import { ExitCode, Invocation, secondsOf, stopAt } from '../../terminal';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'buffer';
 import { declaredSecrets } from '../../releases/rules';
-import { ObjectSet, inNamespace } from '../../../analysis/updates';
+import { ObjectSet, inNamespace } from '../../../analysis/objects';
 import { NAMESPACE_OPTIONS, SecretStore, ensureNamespace, openSession, secretCalled, valuesOf } from '../../cluster';
 import {
   Command, ExitCode, InputError, Invocation, allowOption, formatOption, secondsOf, textTable,

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'buffer';
 import { creatorOf } from '../../releases/rules';
-import { KubeObject, displayName } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, displayName } from '../../../analysis/objects';
 import { OTHER_PASSPHRASE, Status } from '../../progress/diagnosis';
-import { ObjectSet, listed } from '../../../analysis/updates';
+import { listed } from '../../../analysis/updates';
 import { Changes, valuesOf } from '../../cluster';
 import { Harm, InputError } from '../../terminal';
 import type { Readers } from './readers';

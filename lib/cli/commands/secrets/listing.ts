@@ -1,7 +1,7 @@
 import { DeclaredSecret, changedKeysOf } from '../../releases/rules';
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, ObjectSet } from '../../../analysis/objects';
 import { constructName } from '../../progress/diagnosis';
-import { ObjectSet, listed } from '../../../analysis/updates';
+import { listed } from '../../../analysis/updates';
 import { Readers } from './readers';
 
 /** A key of a Secret, without its value. */

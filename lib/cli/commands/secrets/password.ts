@@ -1,7 +1,6 @@
 import { isUtf8 } from 'buffer';
 import { creatorOf } from '../../releases/rules';
-import type { KubeObject } from '../../../analysis/objects';
-import { ObjectSet, hasController, isOfMembers } from '../../../analysis/updates';
+import { KubeObject, ObjectSet, hasController, isOfMembers } from '../../../analysis/objects';
 import { Changes, SecretStore, Session, valuesOf } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';

@@ -1,7 +1,8 @@
 import { allPods, declaredSecrets, secretUses, stalePods } from '../../releases/rules';
-import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, backedUpSecrets, containersOf, idOf, mapsIn, podTemplateOf, targetsOfPod,
+} from '../../../analysis/objects';
 import { constructName } from '../../progress/diagnosis';
-import { ObjectSet, backedUpSecrets, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
 
 const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'];
 

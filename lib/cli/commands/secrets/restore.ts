@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { inNamespace } from '../../../analysis/updates';
+import { KubeObject, inNamespace } from '../../../analysis/objects';
 import { Session, openSession } from '../../cluster';
 import { parseTime } from '../../databases';
 import { BackedUpSecret, STORE_RESOURCES, differenceIn, readSecretBackup, secretBackupsIn } from '../../stores';

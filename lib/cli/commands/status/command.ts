@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, inNamespace } from '../../../analysis/objects';
 import { memoryUse } from '../../progress/diagnosis';
-import { inNamespace } from '../../../analysis/updates';
 import { CHECK_PLACE, CLUSTER_OPTIONS, namesAndSources, openSession, withFinishedJobs } from '../../cluster';
 import { Manifests, SOURCES_HELP, readManifests } from '../../manifests';
 import { Scope, StatusReader, reportOf, summaryOf, waitForResult } from '../../progress';

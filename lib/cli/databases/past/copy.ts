@@ -1,7 +1,6 @@
 import { createInterface } from 'readline';
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, idFor, podTemplateOf } from '../../../analysis/objects';
 import { COPY_OF, COPY_TIME, TASK_LABEL, statusesOf } from '../../progress/diagnosis';
-import { ObjectSet, idFor } from '../../../analysis/updates';
 import { Session, Task, kubectlFor } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError, Terminal } from '../../terminal';

@@ -1,6 +1,7 @@
-import { KubeObject, reportsName, reportsOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, Provider, idFor, namespaceOf, providersIn, reportsName, reportsOf,
+} from '../../../analysis/objects';
 import { Network, networkOf } from '../../../analysis/reachability';
-import { ObjectSet, Provider, idFor, namespaceOf, providersIn } from '../../../analysis/updates';
 
 /** The label of the objects of `cdk8s-patterns run`, with the name of their Job. They are no part of any status. */
 export const TASK_LABEL = 'cdk8s-patterns/run';

@@ -1,6 +1,7 @@
-import { KubeObject, podTemplateOf, selects, typeOf } from '../../../analysis/objects';
+import {
+  KubeObject, componentOf, followsRollout, isController, isOfMembers, namespaceOf, podTemplateOf, selects, typeOf,
+} from '../../../analysis/objects';
 import { NAMESPACE_NAME } from '../../../analysis/reachability';
-import { componentOf, followsRollout, isController, isOfMembers, namespaceOf } from '../../../analysis/updates';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
 import { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
 

@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { ROUTES } from '../../../analysis/updates';
+import { KubeObject, ROUTES } from '../../../analysis/objects';
 import { diagnoseBarePod } from './bare-pods';
 import { ClusterView, conditionOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';

@@ -1,5 +1,4 @@
-import { DECLARED, KubeObject, typeOf } from '../../../analysis/objects';
-import { componentOf } from '../../../analysis/updates';
+import { DECLARED, KubeObject, componentOf, typeOf } from '../../../analysis/objects';
 import { ClusterView, conditionOf } from './cluster-view';
 import { hasEnded, isReady } from './pods/pod-state';
 

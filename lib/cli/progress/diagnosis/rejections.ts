@@ -1,5 +1,4 @@
-import { KubeObject, parseQuantity } from '../../../analysis/objects';
-import { isOfMembers, namespaceOf } from '../../../analysis/updates';
+import { KubeObject, isOfMembers, namespaceOf, parseQuantity } from '../../../analysis/objects';
 import { ClusterView, secondsSeen } from './cluster-view';
 import { Diagnosis, Solution, failedIf } from './diagnosis';
 import { isRoomComing } from './pods/scheduling';

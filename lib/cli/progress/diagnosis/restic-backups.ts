@@ -1,5 +1,4 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { componentOf } from '../../../analysis/updates';
+import { KubeObject, componentOf } from '../../../analysis/objects';
 import { ClusterView, parsed } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';

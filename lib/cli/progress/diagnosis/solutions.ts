@@ -1,5 +1,4 @@
-import { KubeObject, forTerminal, podTemplateOf } from '../../../analysis/objects';
-import { componentOf, isOfMembers } from '../../../analysis/updates';
+import { KubeObject, componentOf, forTerminal, isOfMembers, podTemplateOf } from '../../../analysis/objects';
 import { AddedContainer, addedContainer } from './added-containers';
 import type { Solution } from './diagnosis';
 

@@ -1,5 +1,6 @@
-import { KubeObject, typeOf } from '../../../analysis/objects';
-import { HIBERNATED, componentOf, idOf, isBackupPod, isOfMembers, namespaceOf } from '../../../analysis/updates';
+import {
+  HIBERNATED, KubeObject, componentOf, idOf, isBackupPod, isOfMembers, namespaceOf, typeOf,
+} from '../../../analysis/objects';
 import { unappliedField } from './applied';
 import { unscaled } from './autoscaled';
 import { ClusterView, LogRequest, Snapshot, parsed } from './cluster-view';

@@ -1,5 +1,4 @@
-import { KubeObject, typeOf } from '../../../analysis/objects';
-import { ROUTES, idOf } from '../../../analysis/updates';
+import { KubeObject, ROUTES, idOf, typeOf } from '../../../analysis/objects';
 import type { ClusterView } from './cluster-view';
 
 /** Jobs, claims and ConfigMaps are left out, because the library has them kept. */

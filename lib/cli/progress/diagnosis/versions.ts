@@ -1,5 +1,4 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
-import { componentOf } from '../../../analysis/updates';
+import { KubeObject, componentOf, containersOf, podTemplateOf } from '../../../analysis/objects';
 import type { ClusterView } from './cluster-view';
 import { isReady } from './pods/pod-state';
 import { isApp } from './solutions';

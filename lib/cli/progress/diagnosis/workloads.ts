@@ -1,5 +1,4 @@
-import { DECLARED, KubeObject } from '../../../analysis/objects';
-import { isOfMembers } from '../../../analysis/updates';
+import { DECLARED, KubeObject, isOfMembers } from '../../../analysis/objects';
 import { ClusterView, parsed } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';

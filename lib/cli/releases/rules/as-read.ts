@@ -1,5 +1,5 @@
-import { KubeObject, MERGE_KEYS, isMap, podTemplateOf } from '../../../analysis/objects';
-import { differences, lastApplied, stored } from '../../../analysis/updates';
+import { KubeObject, MERGE_KEYS, differences, isMap, podTemplateOf } from '../../../analysis/objects';
+import { lastApplied, stored } from '../../../analysis/updates';
 
 /**
  * Returns the manifest that puts an object back after the apply of `next`: its last one, with the values that it had in

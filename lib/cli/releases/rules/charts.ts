@@ -1,6 +1,5 @@
 import { posix } from 'path';
-import type { KubeObject } from '../../../analysis/objects';
-import { ObjectSet, idOf } from '../../../analysis/updates';
+import { KubeObject, ObjectSet, idOf } from '../../../analysis/objects';
 import { ChartName, isSameChart } from './marks';
 import { continues, filesOutside, isOtherStage, isPlain, isWorkload } from './recognition';
 import { ChartRecord, SourceChart, applicationOf, currentEntries } from './record';

@@ -1,5 +1,7 @@
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
-import { DECLARED_SECRETS, ObjectSet, controllerConfigOf, idFor, mapsIn, namespaceOf, providersIn } from '../../../analysis/updates';
+import {
+  DECLARED_SECRETS, KubeObject, ObjectSet, idFor, mapsIn, namespaceOf, podTemplateOf, providersIn,
+} from '../../../analysis/objects';
+import { controllerConfigOf } from '../../../analysis/updates';
 
 /** A Secret that the user has to create, with the keys that the program declares. */
 export interface DeclaredSecret {

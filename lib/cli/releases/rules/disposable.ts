@@ -1,5 +1,4 @@
-import { KubeObject, typeOf } from '../../../analysis/objects';
-import { ROUTES } from '../../../analysis/updates';
+import { KubeObject, ROUTES, typeOf } from '../../../analysis/objects';
 
 /** The types that hold no data, so that their manifest restores them. */
 const STATELESS = [

@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, namespaceOf } from '../../../analysis/objects';
 import { ConstructStatus, Snapshot, Status, stateOf } from '../../progress/diagnosis';
-import { namespaceOf } from '../../../analysis/updates';
 
 /** The reasons of the event with which the controller ends a Job that has failed. */
 const FAILURES = [

@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
-import { LAST_APPLIED, componentOf, doSameWork, idOf, lastApplied } from '../../../analysis/updates';
+import { KubeObject, componentOf, idOf } from '../../../analysis/objects';
+import { LAST_APPLIED, doSameWork, lastApplied } from '../../../analysis/updates';
 import { isComplete } from './held-back';
 import { isMigration } from './migrations';
 

@@ -1,6 +1,7 @@
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, followsRollout, idFor, idOf, namespaceOf, podTemplateOf,
+} from '../../../analysis/objects';
 import { Snapshot, conditionOf, constructName, gatesOf } from '../../progress/diagnosis';
-import { ObjectSet, followsRollout, idFor, idOf, namespaceOf } from '../../../analysis/updates';
 import { constructOf, isAutoscaler } from './order';
 
 /** The workloads that are applied only after a migration, and the Jobs that they wait for next. */

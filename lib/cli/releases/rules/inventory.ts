@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import type { KubeObject, ObjectSet } from '../../../analysis/objects';
 import type { ConstructStatus } from '../../progress/diagnosis';
-import type { ObjectSet } from '../../../analysis/updates';
 import type { ChartRecord } from './record';
 
 /** The manifests that are to run, and what the cluster has. */

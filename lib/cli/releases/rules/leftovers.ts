@@ -1,9 +1,9 @@
-import { KubeObject, displayName, podTemplateOf, selects } from '../../../analysis/objects';
-import { OPERATOR_CLUSTER, hasEnded, isRunningJob } from '../../progress/diagnosis';
 import {
-  CALLED_BY_API_SERVER, ObjectSet, componentOf, dependenciesOf, idFor, idOf, isKept, isVersioned, lastApplied,
-  namespaceOf, targetsOfPod,
-} from '../../../analysis/updates';
+  CALLED_BY_API_SERVER, KubeObject, ObjectSet, componentOf, dependenciesOf, displayName, idFor, idOf, isVersioned,
+  namespaceOf, podTemplateOf, selects, targetsOfPod,
+} from '../../../analysis/objects';
+import { OPERATOR_CLUSTER, hasEnded, isRunningJob } from '../../progress/diagnosis';
+import { isKept, lastApplied } from '../../../analysis/updates';
 import { isDisposable } from './disposable';
 import type { Inventory } from './inventory';
 import { constructOf } from './order';

@@ -1,6 +1,7 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
+import {
+  AWAIT_ROLLOUT, AWAIT_SERVERS, KubeObject, ObjectSet, RECORD_MIGRATION, componentOf, containersOf, idOf, podTemplateOf,
+} from '../../../analysis/objects';
 import { hasEnded, isRunningJob, mainContainerOf, statusesOf } from '../../progress/diagnosis';
-import { AWAIT_ROLLOUT, AWAIT_SERVERS, ObjectSet, RECORD_MIGRATION, componentOf, idOf } from '../../../analysis/updates';
 import type { Inventory } from './inventory';
 import { isOwnedBy } from './leftovers';
 import { constructOf } from './order';

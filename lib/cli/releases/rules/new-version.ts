@@ -1,8 +1,10 @@
 // How far the workloads of a failed deploy have got. A program may convert its volume or its schema when it starts.
 import { isDeepStrictEqual } from 'util';
-import { KubeObject, containersOf, displayName, podTemplateOf } from '../../../analysis/objects';
+import {
+  KubeObject, componentOf, containersOf, displayName, idOf, namespaceOf, podTemplateOf,
+} from '../../../analysis/objects';
 import { ClusterView, constructName, gatesOf, isApp, progressOf, statusesOf } from '../../progress/diagnosis';
-import { Update, componentOf, dataMounts, idOf, namespaceOf } from '../../../analysis/updates';
+import { Update, dataMounts } from '../../../analysis/updates';
 import type { Aftermath } from './inventory';
 import { constructOf } from './order';
 import { hasRun } from './started';

@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, idFor, idOf } from '../../../analysis/objects';
 import { ConstructStatus, Diagnosis, Snapshot, Status, stateOf, statusesOf, timesSeen } from '../../progress/diagnosis';
-import { ObjectSet, idFor, idOf } from '../../../analysis/updates';
 
 /** The kubelet's longest delay between two starts or pulls, and its longest between two mounts, with a margin. */
 const RETRY_SECONDS = { backOff: 330, other: 150 };

@@ -1,6 +1,8 @@
-import { KubeObject, claimsOf, podTemplateOf, typeOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, claimsOf, componentOf, idOf, isOfMembers, namespaceOf, podTemplateOf, typeOf,
+} from '../../../analysis/objects';
 import { ClusterView, OPERATOR_CLUSTER, Status, constructName, isResticStatus, leadsTo } from '../../progress/diagnosis';
-import { ObjectChange, ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../../../analysis/updates';
+import { ObjectChange, lastApplied } from '../../../analysis/updates';
 
 const CLIENTS = ['job', 'launcher', 'stateful', 'web', 'worker'];
 

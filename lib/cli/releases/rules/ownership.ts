@@ -1,5 +1,5 @@
-import { KubeObject, displayName } from '../../../analysis/objects';
-import { ObjectSet, idOf, listed } from '../../../analysis/updates';
+import { KubeObject, ObjectSet, displayName, idOf } from '../../../analysis/objects';
+import { listed } from '../../../analysis/updates';
 import type { Inventory } from './inventory';
 import { hasMark, markOf, marksOn } from './marks';
 import { isPlain } from './recognition';

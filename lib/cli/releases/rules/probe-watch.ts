@@ -1,5 +1,5 @@
 import { ConstructStatus, Diagnosis, Status, conditionOf, isReady, stateOf, timeOf } from '../../progress/diagnosis';
-import type { ObjectSet } from '../../../analysis/updates';
+import type { ObjectSet } from '../../../analysis/objects';
 import { constructOf } from './order';
 
 /** An app that has started, or that responds with an error. A closed port or a 503 during the start may be a migration. */

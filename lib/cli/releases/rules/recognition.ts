@@ -1,5 +1,4 @@
-import { KubeObject, typeOf } from '../../../analysis/objects';
-import { idFor, idOf, namespaceOf } from '../../../analysis/updates';
+import { KubeObject, idFor, idOf, namespaceOf, typeOf } from '../../../analysis/objects';
 import type { ChartName } from './marks';
 import { ChartRecord, Entry, currentEntries } from './record';
 import { Source, covers, mayBeSameFile } from './source';

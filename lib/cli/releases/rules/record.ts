@@ -1,6 +1,8 @@
 import { createHash } from 'crypto';
-import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
-import { ObjectSet, componentOf, idOf, isVersioned, lastApplied, withoutContent } from '../../../analysis/updates';
+import {
+  KubeObject, ObjectSet, componentOf, containersOf, idOf, isVersioned, podTemplateOf,
+} from '../../../analysis/objects';
+import { lastApplied, withoutContent } from '../../../analysis/updates';
 import { ChartName, hasMark } from './marks';
 
 /** An object that `deploy` has applied, was about to apply, or has reported. */

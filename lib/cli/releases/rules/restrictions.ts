@@ -1,5 +1,4 @@
-import { KubeObject, podTemplateOf, selects, typeOf } from '../../../analysis/objects';
-import { ObjectSet, namespaceOf } from '../../../analysis/updates';
+import { KubeObject, ObjectSet, namespaceOf, podTemplateOf, selects, typeOf } from '../../../analysis/objects';
 import { isAutoscaler } from './order';
 
 /**

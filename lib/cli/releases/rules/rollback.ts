@@ -1,6 +1,8 @@
-import { KubeObject, displayName, podTemplateOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, componentOf, displayName, followsRollout, idOf, namespaceOf, podTemplateOf,
+} from '../../../analysis/objects';
 import { ConstructStatus, Snapshot, gatesOf, isRunningJob, statusOf } from '../../progress/diagnosis';
-import { ObjectSet, analyzeUpdate, componentOf, followsRollout, idOf, namespaceOf, updateOf } from '../../../analysis/updates';
+import { analyzeUpdate, updateOf } from '../../../analysis/updates';
 import { asRead } from './as-read';
 import type { Aftermath, Inventory } from './inventory';
 import { dataChanges } from './new-version';

@@ -1,8 +1,9 @@
-import { KubeObject, displayName, podTemplateOf } from '../../../analysis/objects';
-import { OPERATOR_CLUSTER, parsed } from '../../progress/diagnosis';
 import {
-  Change, ObjectSet, Update, componentOf, differences, idFor, isOfMembers, listed, namespaceOf, targetsOfPod,
-} from '../../../analysis/updates';
+  KubeObject, ObjectSet, componentOf, differences, displayName, idFor, isOfMembers, namespaceOf, podTemplateOf,
+  targetsOfPod,
+} from '../../../analysis/objects';
+import { OPERATOR_CLUSTER, parsed } from '../../progress/diagnosis';
+import { Change, Update, listed } from '../../../analysis/updates';
 import { isDisposable } from './disposable';
 
 const METADATA = /^metadata\.(labels|annotations\.(?!cdk8s-patterns\/(expansion|hibernated|when-scaled)|cnpg\.io\/))/;

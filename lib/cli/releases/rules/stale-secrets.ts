@@ -1,6 +1,7 @@
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import {
+  KubeObject, ObjectSet, idFor, idOf, namespaceOf, podTemplateOf, targetsOfPod,
+} from '../../../analysis/objects';
 import { ClusterView, isOfTeam, progressOf, statusesOf, timeOf } from '../../progress/diagnosis';
-import { ObjectSet, idFor, idOf, namespaceOf, targetsOfPod } from '../../../analysis/updates';
 import { changedAt } from './secret-changes';
 
 const LONG_RUNNING = ['DaemonSet', 'Deployment', 'StatefulSet'];

@@ -1,6 +1,5 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { AWAIT_ROLLOUT, AWAIT_SERVERS, KubeObject, ObjectSet } from '../../../analysis/objects';
 import { statusesOf } from '../../progress/diagnosis';
-import { AWAIT_ROLLOUT, AWAIT_SERVERS, ObjectSet } from '../../../analysis/updates';
 
 /** Whether the status of a container shows a run. */
 export const hasRun = ({ state, lastState }: any): boolean =>

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'util';
-import { KubeObject, containersOf, isGate, podTemplateOf } from '../../../analysis/objects';
-import { Program, constructName, isOfTeam, mainContainerOf, versionChange, versionOf } from '../../progress/diagnosis';
 import {
-  Change, Finding, ObjectSet, UpdateReport, componentOf, idOf, isOfMembers, namespaceOf, templateChanges, updateOf,
-} from '../../../analysis/updates';
+  KubeObject, ObjectSet, componentOf, containersOf, idOf, isGate, isOfMembers, namespaceOf, podTemplateOf,
+  templateChanges,
+} from '../../../analysis/objects';
+import { Program, constructName, isOfTeam, mainContainerOf, versionChange, versionOf } from '../../progress/diagnosis';
+import { Change, Finding, UpdateReport, updateOf } from '../../../analysis/updates';
 import { constructOf } from './order';
 
 /** The fields that the library derives from others. */

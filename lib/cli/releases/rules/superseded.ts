@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'util';
-import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
-import { ObjectSet, differences, idOf, lastApplied } from '../../../analysis/updates';
+import { KubeObject, ObjectSet, containersOf, differences, idOf, podTemplateOf } from '../../../analysis/objects';
+import { lastApplied } from '../../../analysis/updates';
 
 const NO_SETTING = /^(apiVersion|metadata|status|spec\.replicas)\b/;
 

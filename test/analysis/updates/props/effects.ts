@@ -1,6 +1,6 @@
 import { join } from 'path';
-import type { KubeObject } from '../../../../lib/analysis/objects';
-import { Finding, ObjectSet, analyzeUpdate, componentOf, idOf } from '../../../../lib/analysis/updates';
+import { KubeObject, ObjectSet, componentOf, idOf } from '../../../../lib/analysis/objects';
+import { Finding, analyzeUpdate } from '../../../../lib/analysis/updates';
 import { aLenientChart } from '../../../given';
 import type { Value } from '../../../hostile/assembly';
 import { api } from '../../../hostile/run-test-cases';

@@ -1,7 +1,6 @@
 // Compares the address of a failed connection with the Services, the containers and the settings.
 import { isIP } from 'net';
-import { KubeObject, SERVER_SCHEME, addressesInSetting, containersOf } from '../../../../analysis/objects';
-import { namespaceOf } from '../../../../analysis/updates';
+import { KubeObject, SERVER_SCHEME, addressesInSetting, containersOf, namespaceOf } from '../../../../analysis/objects';
 import { neighboursOf } from '../added-containers';
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';

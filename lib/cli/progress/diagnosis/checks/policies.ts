@@ -1,8 +1,7 @@
 // Compares an address with the Services and the NetworkPolicies.
 import { isIP } from 'net';
-import type { KubeObject } from '../../../../analysis/objects';
+import { KubeObject, componentOf, idFor, namespaceOf } from '../../../../analysis/objects';
 import { Endpoint, blockContains, decide, podsOf, reaches } from '../../../../analysis/reachability';
-import { componentOf, idFor, namespaceOf } from '../../../../analysis/updates';
 import { policiesOf } from '../dependencies';
 import type { Solution } from '../diagnosis';
 import type { Address } from '../logs/names';

@@ -1,6 +1,5 @@
 // An init container fetches or derives a password once for each pod, so a restart doesn't heal a rotation.
-import { commandLine } from '../../../../analysis/objects';
-import { namespaceOf } from '../../../../analysis/updates';
+import { commandLine, namespaceOf } from '../../../../analysis/objects';
 import type { Solution } from '../diagnosis';
 import type { ContainerContext } from '../pods/pod-state';
 

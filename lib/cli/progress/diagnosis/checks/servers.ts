@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../../../analysis/objects';
-import { controllerConfigOf, isOfMembers } from '../../../../analysis/updates';
+import { KubeObject, isOfMembers } from '../../../../analysis/objects';
+import { controllerConfigOf } from '../../../../analysis/updates';
 import { serversOf } from '../dependencies';
 import type { Solution } from '../diagnosis';
 import type { ContainerContext } from '../pods/pod-state';

@@ -1,5 +1,4 @@
-import { KubeObject, parseQuantity } from '../../../../analysis/objects';
-import { componentOf, isOfMembers } from '../../../../analysis/updates';
+import { KubeObject, componentOf, isOfMembers, parseQuantity } from '../../../../analysis/objects';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { literal, propSolution, setProp, sizeCode } from '../solutions';
 import type { PodContext } from './pod-state';

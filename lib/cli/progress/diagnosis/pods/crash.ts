@@ -1,4 +1,4 @@
-import { isOfMembers } from '../../../../analysis/updates';
+import { isOfMembers } from '../../../../analysis/objects';
 import { WRONG_FORMAT, moreMemory, otherPlatform } from '../checks/process';
 import { mentions } from '../checks/settings';
 import { conditionOf, lastSeen, timeOf, timesSeen } from '../cluster-view';

@@ -1,6 +1,5 @@
-import { commandLine } from '../../../../analysis/objects';
+import { commandLine, namespaceOf } from '../../../../analysis/objects';
 import { NAMESPACE_NAME } from '../../../../analysis/reachability';
-import { namespaceOf } from '../../../../analysis/updates';
 import { UNREACHED } from '../checks/addresses';
 import { policiesOf } from '../dependencies';
 import type { Diagnosis } from '../diagnosis';

@@ -1,4 +1,4 @@
-import { isOfMembers } from '../../../../analysis/updates';
+import { isOfMembers } from '../../../../analysis/objects';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { isApp, setProp } from '../solutions';
 import { ContainerContext, containerEvents } from './pod-state';

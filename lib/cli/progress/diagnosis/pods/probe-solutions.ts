@@ -1,5 +1,5 @@
 // Solutions for the result of a probe. None replaces a probe with one that checks less of an app that speaks HTTP.
-import { componentOf } from '../../../../analysis/updates';
+import { componentOf } from '../../../../analysis/objects';
 import { addedContainer } from '../added-containers';
 import { deadAddress } from '../checks/addresses';
 import { listenerIn } from '../checks/listeners';

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'util';
-import type { KubeObject } from '../../../../analysis/objects';
-import { componentOf } from '../../../../analysis/updates';
+import { KubeObject, componentOf } from '../../../../analysis/objects';
 import { deadAddress } from '../checks/addresses';
 import { checkListeners, listenerIn } from '../checks/listeners';
 import { lastSeen, timeOf } from '../cluster-view';

@@ -1,5 +1,6 @@
-import { KubeObject, containersOf, isGate } from '../../../../analysis/objects';
-import { componentOf, isOfMembers, namespaceOf, targetsOfPod } from '../../../../analysis/updates';
+import {
+  KubeObject, componentOf, containersOf, isGate, isOfMembers, namespaceOf, targetsOfPod,
+} from '../../../../analysis/objects';
 import { conditionOf } from '../cluster-view';
 import { Diagnosis, Solution, failedIf, waiting } from '../diagnosis';
 import { OPERATOR_CLUSTER, hasFailed, isRunningJob, progressOf } from '../progress';

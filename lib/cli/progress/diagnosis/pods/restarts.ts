@@ -1,5 +1,5 @@
 // Judges a container that is ready again. One that takes minutes to crash is ready most of the time.
-import { componentOf } from '../../../../analysis/updates';
+import { componentOf } from '../../../../analysis/objects';
 import { timeOf } from '../cluster-view';
 import { ENDPOINT_SECONDS, prerequisitesOf } from '../dependencies';
 import { isApp, isMain } from '../solutions';

@@ -1,5 +1,4 @@
-import { KubeObject, parseQuantity } from '../../../../analysis/objects';
-import { isOfMembers } from '../../../../analysis/updates';
+import { KubeObject, isOfMembers, parseQuantity } from '../../../../analysis/objects';
 import { ClusterView, conditionOf } from '../cluster-view';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { MEBIBYTE, isMain, propSolution, setProp, sizeCode } from '../solutions';

@@ -1,4 +1,6 @@
-import { KubeObject, LabelIndex, podTemplateOf, typeOf } from '../objects';
+import { KubeObject, typeOf } from './kube-object';
+import { LabelIndex } from './label-index';
+import { podTemplateOf } from './pod-template';
 
 const CLUSTER_SCOPED = new Set([
   'APIService', 'ClusterRole', 'ClusterRoleBinding', 'CSIDriver', 'CustomResourceDefinition', 'GatewayClass', 'IngressClass', 'Namespace', 'Node',

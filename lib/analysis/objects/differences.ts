@@ -1,4 +1,5 @@
-import { isMap, parseQuantity } from '../objects';
+import { isMap } from './kube-object';
+import { parseQuantity } from './parse-quantity';
 
 const QUANTITY = /(^|\.)((requests|limits|overhead|hard|capacity)\.[^[]+|sizeLimit|divisor|size|averageValue)$/;
 const STRINGS = /^(data|binaryData|parameters)\.|(labels|annotations|parameters)\./;

@@ -1,5 +1,8 @@
-import { KubeObject, LIBRARY_MARK, MANAGED_BY, containersOf, parseQuantity, podTemplateOf } from '../objects';
+import { KubeObject } from './kube-object';
+import { LIBRARY_MARK, MANAGED_BY } from './library-mark';
 import { ObjectSet, idFor, namespaceOf } from './object-set';
+import { parseQuantity } from './parse-quantity';
+import { containersOf, podTemplateOf } from './pod-template';
 
 /** The annotation of a StatefulSet with the `size` and the `maxSize` of the claims of each template, as JSON. */
 export const EXPANSION = 'cdk8s-patterns/expansion';

@@ -1,7 +1,8 @@
-import { KubeObject, containersOf, isMap, podTemplateOf, typeOf } from '../objects';
 import { Target, dependenciesOf, mapsIn } from './dependencies';
+import { KubeObject, isMap, typeOf } from './kube-object';
 import { generatedSecretNames } from './library-objects';
 import { ObjectSet, idFor, idOf, namespaceOf } from './object-set';
+import { containersOf, podTemplateOf } from './pod-template';
 
 /** The route kinds of the Gateway API. */
 export const ROUTES = ['GRPCRoute', 'HTTPRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'];

@@ -1,6 +1,16 @@
-import { KubeObject, containersOf, typeOf } from '../objects';
 import { differences, differs, valueAt } from './differences';
-import { Change, templateChanges } from './update';
+import { KubeObject, typeOf } from './kube-object';
+import { containersOf } from './pod-template';
+
+/** Two versions of an object, and the paths of the fields in which they differ. */
+export interface FieldChange {
+  readonly type: string;
+  readonly before: KubeObject;
+  readonly after: KubeObject;
+  readonly fields: string[];
+  /** The status in the cluster, if it is known. */
+  readonly status?: KubeObject['status'];
+}
 
 const spec = (...fields: string[]) => fields.map((field) => `spec.${field}`);
 
@@ -40,13 +50,13 @@ const IMMUTABLE = new Map(Object.entries({
 /** `resources` is mutable from Kubernetes 1.36, and is reported, because older versions reject it. */
 const MUTABLE_WHILE_SUSPENDED = /^(metadata|nodeSelector|affinity(\.nodeAffinity|$)|tolerations|schedulingGates)/;
 
-const isExternalName = ({ before, after }: Change) => [before, after].some((service) => service.spec.type === 'ExternalName');
-const isUnset = ({ before }: Change, field: string) => valueAt(before, field) === undefined;
+const isExternalName = ({ before, after }: FieldChange) => [before, after].some((service) => service.spec.type === 'ExternalName');
+const isUnset = ({ before }: FieldChange, field: string) => valueAt(before, field) === undefined;
 /** A manifest doesn't show the class and the volume that the cluster has assigned. */
-const isUnsetInCluster = (change: Change, field: string) => change.status !== undefined && isUnset(change, field);
+const isUnsetInCluster = (change: FieldChange, field: string) => change.status !== undefined && isUnset(change, field);
 
 /** The conditions under which the API server accepts a change of these fields. */
-const EXCEPTIONS = new Map(Object.entries<(change: Change, field: string) => boolean>({
+const EXCEPTIONS = new Map(Object.entries<(change: FieldChange, field: string) => boolean>({
   'Job spec.completions': ({ after }) => after.spec.completionMode === 'Indexed' && after.spec.completions === after.spec.parallelism,
   'Job spec.template': (change) =>
     change.before.spec.suspend && !change.status?.startTime && templateChanges(change).every((field) => MUTABLE_WHILE_SUSPENDED.test(field)),
@@ -68,11 +78,18 @@ export function immutableFields(object: KubeObject): string[] {
 }
 
 /** Returns the immutable fields for which the API server rejects a change. */
-export function rejectedFields(change: Change): string[] {
+export function rejectedFields(change: FieldChange): string[] {
   const { type, before, after } = change;
   return immutableFields(before).filter((field) => differs(before, after, field) && !EXCEPTIONS.get(`${type} ${field}`)?.(change, field));
 }
 
 function fixedPartOf({ tolerations, activeDeadlineSeconds, schedulingGates, initContainers, containers, ...pod }: any): object {
   return { ...pod, containers: containersOf({ initContainers, containers }).map(({ image, ...container }) => container) };
+}
+
+/** Returns the changed fields of the pod template, relative to it. */
+export function templateChanges({ type, fields }: FieldChange): string[] {
+  const prefix = type === 'CronJob' ? 'spec.jobTemplate.spec.template.' : 'spec.template.';
+  return fields.filter((field) => field.startsWith(prefix) && field !== `${prefix}spec.serviceAccount`)
+    .map((field) => field.slice(prefix.length).replace(/^spec\./, ''));
 }

@@ -1,4 +1,4 @@
-import { KubeObject, isMap, typeOf } from '../objects';
+import { KubeObject, isMap, typeOf } from './kube-object';
 
 /** An object that another object needs. */
 export interface Target {

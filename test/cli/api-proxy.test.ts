@@ -3,7 +3,7 @@ import { once } from 'events';
 import { chmodSync, existsSync, readFileSync, statSync } from 'fs';
 import { dirname, join } from 'path';
 import { ClusterReader, Kubectl } from '../../lib/cli/cluster';
-import { patiently } from '../../lib/cli/releases/patience';
+import { withRetries } from '../../lib/cli/releases/retries';
 import { Waiting } from '../../lib/cli/system';
 import { folderWith } from './invoke';
 
@@ -150,7 +150,7 @@ describe('a read through the proxy', () => {
   test('is repeated by a deploy while the API server is down', async () => {
     const { cluster } = await aCluster({ [PODS]: [[500, 'connection refused'], listOf('a')] });
 
-    expect(await patiently(() => cluster.list(['Pod'], 'shop'), new AbortController().signal)).toHaveLength(1);
+    expect(await withRetries(() => cluster.list(['Pod'], 'shop'), new AbortController().signal)).toHaveLength(1);
   });
 
   test('waits while the API server has too many requests', async () => {

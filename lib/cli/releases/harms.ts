@@ -6,7 +6,7 @@ import { committedAt, git, hasCommit } from './git';
 import type { Deploy, NumberedDeploy } from './history';
 import { imagesIn } from './images';
 import { shortCommit, undoneIn } from './past-deploys';
-import type { Cargo } from './site';
+import type { ReleaseInput } from './context';
 
 /** The values of `--allow` beside the rules of `diff`. */
 export const RELEASE_HARMS = [
@@ -50,13 +50,13 @@ export function olderCheckout({ name, targets: { folder } }: ProjectStage, histo
 
 /** Returns the harm of manifests, an image or a setting that the latest rollback has taken back. */
 export function rolledBackVersion(
-  cargo: Cargo, manifests: KubeObject[], history: NumberedDeploy[], stage?: ProjectStage,
+  input: ReleaseInput, manifests: KubeObject[], history: NumberedDeploy[], stage?: ProjectStage,
 ): Harm[] {
   const { rollback, undone = [] } = undoneIn(history) ?? {};
   if (rollback === undefined) {
     return [];
   }
-  const next = { digest: cargo.provenance().digest, images: imagesIn(manifests) };
+  const next = { digest: input.provenance().digest, images: imagesIn(manifests) };
   const otherImages = ({ images }: Pick<Deploy, 'images'>): string[] =>
     images.map(String).filter((image) => !rollback.images.map(String).includes(image));
   const returns = (one: NumberedDeploy): boolean => otherImages(one).length > 0

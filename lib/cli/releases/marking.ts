@@ -1,9 +1,9 @@
 import { SourceChart, hasMark, isSameChart, markOf, marksOn } from './rules';
 import { KubeObject, ObjectSet, idOf } from '../../analysis/objects';
-import type { Site } from './site';
+import type { ReleaseContext } from './context';
 
 /** Gives the existing objects of charts their marks. Those of other sources remain, unless it takes them over. */
-export async function mark(site: Site, charts: SourceChart[], live: ObjectSet, takesOver: boolean): Promise<void> {
+export async function mark(context: ReleaseContext, charts: SourceChart[], live: ObjectSet, takesOver: boolean): Promise<void> {
   const declared = new Map(charts.map((chart) => [chart, new Set(chart.objects.map(idOf))]));
   const changesOf = (object: KubeObject): string => {
     const owners = charts.filter((chart) => declared.get(chart)!.has(idOf(object)));
@@ -16,9 +16,9 @@ export async function mark(site: Site, charts: SourceChart[], live: ObjectSet, t
     ].join(' ');
   };
   for (const [changes, objects] of Map.groupBy(live.all, changesOf)) {
-    await site.writer.label(changes.split(' '), changes === '' ? [] : objects);
+    await context.writer.label(changes.split(' '), changes === '' ? [] : objects);
   }
-  site.store.records = site.store.records.map((record) => {
+  context.store.records = context.store.records.map((record) => {
     const ids = declared.get(charts.find((chart) => isSameChart(chart, record))!);
     const entries = record.entries.map((entry) =>
       ids?.has(idOf(entry.object)) && live.get(idOf(entry.object)) ? { ...entry, isMarked: true } : entry);

@@ -3,10 +3,10 @@ import { ObjectSet, idOf } from '../../analysis/objects';
 import { Finding, finding } from '../../analysis/updates';
 import { commandFor, sessionIn } from '../cluster';
 import { InputError } from '../terminal';
-import type { Site } from './site';
+import type { ReleaseContext } from './context';
 
 /** Returns an error for each declared Secret that lacks keys. A user without access to Secrets gets none. */
-export async function missingSecrets({ manifests, cluster, session }: Site): Promise<Finding[]> {
+export async function missingSecrets({ manifests, cluster, session }: ReleaseContext): Promise<Finding[]> {
   const declared = declaredSecrets(manifests);
   const found = await cluster.find(declared.map(({ secret }) => secret))
     .catch((error) => error instanceof InputError ? undefined : Promise.reject(error));

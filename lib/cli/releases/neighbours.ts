@@ -2,16 +2,15 @@ import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, man
 import { KubeObject, ObjectSet, displayName, idOf } from '../../analysis/objects';
 import { listed } from '../../analysis/updates';
 import { unclearData } from '../cluster';
-import { InputError, Invocation } from '../terminal';
+import { InputError } from '../terminal';
+import type { ReleaseOptions } from './options';
 import type { Plan } from './plan';
-import type { Site } from './site';
-
-type Options = Invocation['options'];
+import type { ReleaseContext } from './context';
 
 const names = (objects: KubeObject[]): string => listed(objects.map(displayName));
 
 /** Throws if a plan changes an object of another tool or source. */
-export function checkOwners({ source }: Site, inventory: Inventory, plan: Plan, takesOver: boolean): void {
+export function checkOwners({ source, options }: ReleaseContext, inventory: Inventory, plan: Plan): void {
   const foreign = existing(inventory.manifests, inventory).filter(managerOf);
   if (foreign.length > 0) {
     throw new InputError(`${managerOf(foreign[0])} manages ${names(foreign)}: `
@@ -22,13 +21,13 @@ export function checkOwners({ source }: Site, inventory: Inventory, plan: Plan, 
     `${names(objects)} was deployed with ${owner}, and would change: use another name, or move it with --take-over`);
   const problem = overwritten[0]
     ?? inventory.own.map((record) => foreignRemoval(record, plan.prune, source.repository)).find(Boolean);
-  if (problem !== undefined && !takesOver) {
+  if (problem !== undefined && !options.takeOver) {
     throw new InputError(problem);
   }
 }
 
 /** Returns what the user should know about the objects around the source. */
-export function warningsOf({ source }: Site, inventory: Inventory, { strays }: Plan, options: Options): string[] {
+export function warningsOf({ source, options }: ReleaseContext, inventory: Inventory, { untracked }: Plan): string[] {
   const { manifests, own, others, live } = inventory;
   const declared = new ObjectSet(manifests);
   const isAbsent = (object: KubeObject): boolean => !declared.get(idOf(object));
@@ -39,7 +38,7 @@ export function warningsOf({ source }: Site, inventory: Inventory, { strays }: P
   const lost = nearby.flatMap(currentEntries).filter(({ files }) => files?.every((file) => covers(source, file)))
     .map(({ object }) => object).filter(isAbsent);
   const added = manifests.filter((object) => !live.get(idOf(object)));
-  const unclear = added.length > 0 ? unclearData(strays.unrelated, added) : [];
+  const unclear = added.length > 0 ? unclearData(untracked.unrelated, added) : [];
   const lines: [subject: string, line: (subject: string) => string][] = [
     [listed(running), (charts) => `charts that aren't in the source remain as they are: ${charts}`],
     [names(existing(lost, inventory)), (some) => `warning: the source no longer has ${some}, which isn't pruned`],
@@ -49,7 +48,7 @@ export function warningsOf({ source }: Site, inventory: Inventory, { strays }: P
   ];
   return [
     ...byOwner(manifests, inventory).map(([owner, objects]) =>
-      `${names(objects)} is ${options['take-over'] ? 'taken from' : 'shared with'} ${owner}`),
+      `${names(objects)} is ${options.takeOver ? 'taken from' : 'shared with'} ${owner}`),
     ...byOwner(absent, inventory).map(([owner, objects]) =>
       `${names(objects)} isn't in the source, and remains because it was deployed with ${owner}`),
     ...lines.filter(([subject]) => subject !== '').map(([subject, line]) => line(subject)),
@@ -57,7 +56,7 @@ export function warningsOf({ source }: Site, inventory: Inventory, { strays }: P
 }
 
 /** Returns the namespaces of objects that differ from `--namespace`. */
-function foreignNamespaces(manifests: KubeObject[], { namespace }: Options): string[] {
+function foreignNamespaces(manifests: KubeObject[], { namespace }: ReleaseOptions): string[] {
   const all = new Set<string>(manifests.flatMap(({ metadata }) => metadata.namespace ?? []));
   return namespace === undefined ? [] : [...all].filter((one) => one !== namespace);
 }

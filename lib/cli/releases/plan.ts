@@ -10,8 +10,9 @@ import {
 } from '../../analysis/updates';
 import { isContext } from '../cluster';
 import { findingLines } from '../manifests';
-import { Invocation, forTerminal } from '../terminal';
-import { Strays, straysOf } from './strays';
+import { forTerminal } from '../terminal';
+import type { ReleaseOptions } from './options';
+import { Untracked, untrackedIn } from './untracked';
 
 /** The kinds that are no context for the rules of `diff`. */
 const TRANSIENT = ['ControllerRevision', 'Event', 'Job', 'Pod', 'ReplicaSet'];
@@ -24,22 +25,22 @@ const CHANGED_FIELDS = / \(changed: .*\)$/;
 
 /** What a deploy changes and deletes, and the findings of `diff` for that. */
 export interface Plan extends UpdateReport, Leftovers {
-  readonly strays: Strays;
+  readonly untracked: Untracked;
   /** Whether nothing of the source runs yet. */
   readonly isFirst: boolean;
 }
 
 /** Compares the manifests with the cluster. `ofSource`: the findings of the files themselves. */
-export function planOf(inventory: Inventory, options: Invocation['options'], ofSource: Finding[] = []): Plan {
+export function planOf(inventory: Inventory, options: ReleaseOptions, ofSource: Finding[] = []): Plan {
   const { manifests, own, live } = inventory;
-  const serverSide = options['server-side'];
+  const { serverSide } = options;
   const leftovers = leftoversOf(inventory, false);
   const accepted = new Set(own.flatMap(({ entries }) => entries).filter(({ isLeft }) => isLeft).map(({ object }) => idOf(object)));
   const removed = [...leftovers.prune, ...leftovers.keep.keys()].filter((object) => !isVersioned(object) && !accepted.has(idOf(object)));
-  const strays = straysOf(inventory);
-  // the other strays remain, and continue to serve
-  removed.push(...strays.replaced, ...strays.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
-  strays.unreported.forEach((object) => leftovers.keep.set(object, 'no record proves that this source has applied it'));
+  const untracked = untrackedIn(inventory);
+  // the other untracked remain, and continue to serve
+  removed.push(...untracked.replaced, ...untracked.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
+  untracked.unreported.forEach((object) => leftovers.keep.set(object, 'no record proves that this source has applied it'));
   const previous = new Set([...manifests.flatMap((object) => live.get(idOf(object)) ?? []), ...removed]);
   const others = live.all.filter((object) => !previous.has(object) && !TRANSIENT.includes(object.kind) && isContext(object));
   const { findings, objects } = analyzeUpdate([...previous], manifests, { serverSide, others });
@@ -49,21 +50,21 @@ export function planOf(inventory: Inventory, options: Invocation['options'], ofS
   const isInNamespace = ({ metadata }: KubeObject): boolean => metadata.namespace !== undefined;
   const isFirst = previous.size === 0 || (manifests.some(isInNamespace) && ![...previous].some(isInNamespace));
   const relevant = [...ofSource, ...findings, ...remnants(inventory)]
-    .filter(({ rule, object }) => rule === 'data-renamed' || !strays.replaced.includes(live.get(idOf(object))!))
+    .filter(({ rule, object }) => rule === 'data-renamed' || !untracked.replaced.includes(live.get(idOf(object))!))
     .filter(({ rule, object }) => !(rule === 'replicas-reset' && released.includes(idOf(object))))
     .filter(({ rule, severity, object }) => !(OF_PRUNING.includes(rule) && severity === 'warning' && removed.includes(live.get(idOf(object))!)))
     .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
-  return { ...leftovers, strays, isFirst, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+  return { ...leftovers, untracked, isFirst, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
 }
 
 /** Returns the manifests for which a client-side apply would send nothing. Each would cost a request, also in a dry run. */
-export function unchangedOf({ objects }: Plan, { manifests, live }: Inventory, options: Invocation['options']): Set<KubeObject> {
+export function unchangedOf({ objects }: Plan, { manifests, live }: Inventory, options: ReleaseOptions): Set<KubeObject> {
   const changed = new Set(objects.map(({ object }) => idOf(object)));
   const asApplied = (object: KubeObject): object => ({ ...object, metadata: { annotations: {}, ...object.metadata } });
   return new Set(manifests.filter((manifest) => {
     const found = live.get(idOf(manifest));
-    return !options['server-side'] && !changed.has(idOf(manifest)) && manifest.kind !== 'Secret' && found?.metadata.annotations?.[LAST_APPLIED]
+    return !options.serverSide && !changed.has(idOf(manifest)) && manifest.kind !== 'Secret' && found?.metadata.annotations?.[LAST_APPLIED]
       && differences(asApplied(lastApplied(found)), asApplied(manifest)).length === 0;
   }));
 }
@@ -82,7 +83,7 @@ function isSummarised({ rule, severity, message, object }: Finding): boolean {
 }
 
 /** Formats a plan. `flags` select the cluster in the commands that it suggests. */
-export function planText(plan: Plan, inventory: Inventory, flags: string[], options: Invocation['options']): string {
+export function planText(plan: Plan, inventory: Inventory, flags: string[], options: ReleaseOptions): string {
   const [{ prune, keep }, { manifests, live }] = [plan, inventory];
   const objects = plan.objects.filter(({ fields }) => fields.join() !== VERSION_LABEL);
   const fieldsOf = (all: string[]): string => {

@@ -6,7 +6,7 @@ import { failures } from '../../analysis/updates';
 import { recordNamespace, resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';
-import { ExitCode, InputError, Invocation, secondsOf } from '../terminal';
+import { ExitCode, InputError, Invocation } from '../terminal';
 import { missingSecrets } from './missing-secrets';
 import { checkOwners, warningsOf } from './neighbours';
 import { Plan, planOf, planText, unchangedOf } from './plan';
@@ -14,14 +14,14 @@ import { deployOf } from './provenance';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import { secretNotice } from './secret-notice';
 import { recoverSecrets } from './secret-recovery';
-import type { Site, Survey } from './site';
+import type { ReleaseContext, LiveState } from './context';
 
 const POLL_SECONDS = 2;
 
 /** A plan that has passed all checks, and the state that it is for. */
 export interface Approved {
   readonly plan: Plan;
-  readonly before: Survey;
+  readonly before: LiveState;
 }
 
 /** The steps before the apply: the plan, the checks, the confirmation and the lock. */
@@ -32,18 +32,18 @@ export class Preparation {
   private recovery?: Promise<boolean>;
 
   constructor(
-    private readonly site: Site, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
+    private readonly context: ReleaseContext, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {}
 
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
   public async run(): Promise<Approved | ExitCode> {
     await this.awaitTurn();
-    const [before, missing] = await Promise.all([this.site.survey(), missingSecrets(this.site)]);
-    this.site.cargo.check?.(this.site, before);
-    this.recovery ??= recoverSecrets(this.site, before.live, this.invocation, this.signal);
-    const ofSecrets = await this.recovery ? await missingSecrets(this.site) : missing;
-    const plan = planOf(before, this.invocation.options, [...this.site.source.duplicates, ...ofSecrets]);
-    checkOwners(this.site, before, plan, this.invocation.options['take-over']);
+    const [before, missing] = await Promise.all([this.context.readLive(), missingSecrets(this.context)]);
+    this.context.input.check?.(this.context, before);
+    this.recovery ??= recoverSecrets(this.context, before.live, this.invocation, this.signal);
+    const ofSecrets = await this.recovery ? await missingSecrets(this.context) : missing;
+    const plan = planOf(before, this.context.options, [...this.context.source.duplicates, ...ofSecrets]);
+    checkOwners(this.context, before, plan);
     this.show({ plan, before });
     try {
       return await this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
@@ -51,35 +51,35 @@ export class Preparation {
       if (!(error instanceof Conflict)) {
         throw error;
       }
-      await this.site.store.release();
+      await this.context.store.release();
       return this.run();
     }
   }
 
   private show({ plan, before }: Approved): void {
-    const { options, print, warn } = this.invocation;
-    const text = planText(plan, before, this.site.kubectl.flags, options);
+    const [{ options }, { print, warn }] = [this.context, this.invocation];
+    const text = planText(plan, before, this.context.kubectl.flags, options);
     if (text !== this.shown.text) {
       this.shown = { text, isConfirmed: false };
-      warningsOf(this.site, before, plan, options).forEach((line) => warn(line));
+      warningsOf(this.context, before, plan).forEach((line) => warn(line));
       print(text);
     }
   }
 
   private async awaitTurn(): Promise<void> {
-    const { options, warn } = this.invocation;
-    const end = Date.now() + secondsOf(options, 'timeout') * 1000;
-    let holder = await this.site.readRecords();
+    const [{ options }, { warn }] = [this.context, this.invocation];
+    const end = Date.now() + options.timeoutSeconds * 1000;
+    let holder = await this.context.readRecords();
     if (holder !== undefined) {
       warn(`another deploy has the lock (${holder}). If it was killed, the lock expires in ${LOCK_SECONDS} s`);
     }
-    while (holder !== undefined && !options['dry-run']) {
+    while (holder !== undefined && !options.dryRun) {
       if (Date.now() > end) {
         throw new InputError(`the other deploy is still running after --timeout ${options.timeout}: try again when it has ended`);
       }
       this.narrator.awaited = `the lock of another deploy (${holder})`;
       await new Waiting(0, this.signal).sleep(POLL_SECONDS);
-      holder = await this.site.readRecords();
+      holder = await this.context.readRecords();
     }
     this.narrator.awaited = 'the API server';
   }
@@ -92,30 +92,30 @@ export class Preparation {
       return ExitCode.FAILED;
     }
     const owners = new Owners(before);
-    const takesOver = this.invocation.options['take-over'] && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
+    const takesOver = this.context.options.takeOver && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
     const left = new ObjectSet([...plan.keep.keys(), ...reportedIn(before)]);
-    const isRecorded = (): boolean => this.site.charts.every((chart, i) =>
+    const isRecorded = (): boolean => this.context.charts.every((chart, i) =>
       chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
       && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
     const isRunning = status.state === 'done' && replacedMigrations(before).jobs.length === 0
       && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
-    if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
+    if (plan.objects.length + plan.prune.length + plan.untracked.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
       return undefined;
     }
-    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.site, live), 'Up to date.'].join('\n'));
+    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.context, live), 'Up to date.'].join('\n'));
     return ExitCode.OK;
   }
 
   private async checkAndLock({ plan, before }: Approved): Promise<Approved | ExitCode> {
-    const { site: { charts, store, writer }, invocation: { options, print } } = this;
+    const { context: { charts, store, writer, options }, invocation: { print } } = this;
     const { manifests, own, live } = before;
     const namespaces = await this.missingNamespaces(before);
     namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
     const [deploy, checked] = await Promise.all([
-      options['dry-run'] ? undefined : deployOf(this.site, this.invocation), this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
+      options.dryRun ? undefined : deployOf(this.context), this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
     ]);
     let predicted = checked;
-    if (options['dry-run']) {
+    if (options.dryRun) {
       print('The dry run has passed. Nothing was changed.');
       return ExitCode.OK;
     }
@@ -127,41 +127,41 @@ export class Preparation {
       await writer.apply(namespaces, live).catch((error) => Promise.reject(/\(AlreadyExists\)/.test(error.message) ? new Conflict() : error));
       predicted = await this.dryRun({ plan, before }, [], 'only the namespace was created');
     }
-    const taken = manifests.filter((object) => options['take-over'] || !live.get(idOf(object)));
-    this.site.takeOver(taken);
+    const taken = manifests.filter((object) => options.takeOver || !live.get(idOf(object)));
+    this.context.takeOver(taken);
     store.deploy = { ...deploy!, id: store.deploy?.id ?? deploy!.id };
     await store.save([
       ...store.records.filter((record) => !own.includes(record)).map((record) => withoutTaken(record, new ObjectSet(taken))),
       ...charts.map((chart, i) => recordBefore(chart, own[i], live, predicted)),
     ]);
-    await recordNamespace(this.site.session);
+    await recordNamespace(this.context.session);
     return { plan, before };
   }
 
   /** A namespace with objects exists, which a user may not be allowed to check. */
-  private async missingNamespaces({ manifests, live }: Survey): Promise<KubeObject[]> {
-    const empty = this.site.namespacesOf(manifests).filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
+  private async missingNamespaces({ manifests, live }: LiveState): Promise<KubeObject[]> {
+    const empty = this.context.namespacesOf(manifests).filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
       .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
-    const existing = new ObjectSet(await this.site.cluster.find(empty));
+    const existing = new ObjectSet(await this.context.cluster.find(empty));
     return empty.filter((namespace) => !existing.get(idOf(namespace)));
   }
 
   private dryRun({ plan, before }: Approved, namespaces: KubeObject[], outcome: string): Promise<ObjectSet> {
-    const [{ manifests, live }, unchanged] = [before, unchangedOf(plan, before, this.invocation.options)];
+    const [{ manifests, live }, unchanged] = [before, unchangedOf(plan, before, this.context.options)];
     const served = [...new Set([...namespaces, ...manifests])]
-      .filter((object) => !unchanged.has(object) && this.site.cluster.serves(resourceOf(object)));
+      .filter((object) => !unchanged.has(object) && this.context.cluster.serves(resourceOf(object)));
     const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
       || (object.kind === 'Pod' && !live.get(idOf(object)))
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
     const changed = manifests.filter((manifest) => plan.objects.some(({ action, object }) => action === 'changed' && idOf(object) === idOf(manifest)));
     const adviceFor = ({ message }: Error): string => /Apply failed with \d+ conflict/.test(message) ? ': take these fields with --force-conflicts' : '';
-    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed, plan.prune, live)
+    return this.context.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed, plan.prune, live)
       .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
   }
 
   /** It is no guard: only objects without data are pruned, and a harm is an error. */
   private needsConfirmation({ prune }: Plan): boolean {
-    const { options, confirm } = this.invocation;
+    const [{ options }, { confirm }] = [this.context, this.invocation];
     return confirm !== undefined && !options.yes && !this.shown.isConfirmed && prune.length > 0;
   }
 

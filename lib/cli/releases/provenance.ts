@@ -2,17 +2,16 @@ import { randomUUID } from 'crypto';
 import { existsSync, statSync } from 'fs';
 import { dirname, resolve } from 'path';
 import { TARGETS_FILE } from '../cluster';
-import type { Invocation } from '../terminal';
 import { commitCalled, committedAt, git } from './git';
 import type { Deploy, Provenance, Revision } from './history';
 import { imagesIn } from './images';
-import type { Site } from './site';
+import type { ReleaseContext } from './context';
 import { PIPE } from './source';
 
 const WHOAMI_SECONDS = 20;
 
 /** Returns the entry of this run in the history. What can't be found out is left out. */
-export async function deployOf({ kubectl, charts, manifests, cargo }: Site, { options }: Invocation): Promise<Deploy> {
+export async function deployOf({ kubectl, charts, manifests, input, options }: ReleaseContext): Promise<Deploy> {
   const whoami = ['auth', 'whoami', '--output=jsonpath={.status.userInfo.username}'];
   const user = kubectl.run(whoami, { seconds: WHOAMI_SECONDS })
     .then((name) => name.trim() || undefined, () => undefined);
@@ -20,12 +19,12 @@ export async function deployOf({ kubectl, charts, manifests, cargo }: Site, { op
     id: randomUUID(),
     time: new Date(Date.now()).toISOString(),
     user: await user,
-    ...cargo.provenance(),
+    ...input.provenance(),
     charts: charts.map(({ name }) => name),
     images: imagesIn(manifests),
     flags: [
       ...options.namespace ? [`--namespace=${options.namespace}`] : [],
-      ...options['server-side'] ? ['--server-side'] : [],
+      ...options.serverSide ? ['--server-side'] : [],
     ],
     result: 'unfinished',
   };

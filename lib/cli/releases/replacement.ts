@@ -4,8 +4,8 @@ import { listed } from '../../analysis/updates';
 import type { Narrator } from '../progress';
 import { Waiting } from '../system';
 import type { MigrationLog } from './migration-log';
-import { patiently } from './patience';
-import type { Site } from './site';
+import { withRetries } from './retries';
+import type { ReleaseContext } from './context';
 
 const POLL_SECONDS = 1;
 
@@ -17,7 +17,7 @@ export class Replacement {
   private readonly limited = new Map<string, KubeObject>();
 
   public constructor(
-    private readonly site: Site, private readonly narrator: Narrator, private readonly log: MigrationLog | undefined,
+    private readonly context: ReleaseContext, private readonly narrator: Narrator, private readonly log: MigrationLog | undefined,
     private readonly signal: AbortSignal,
   ) {}
 
@@ -26,11 +26,11 @@ export class Replacement {
     let replaced = replacedMigrations(before);
     const followed = new Set<string>();
     for (let announced = ''; !isOver(replaced);) {
-      const survey = await patiently(() => this.site.survey(), this.signal);
-      replaced = replacedMigrations(survey);
-      await patiently(() => this.site.store.save(), this.signal);
+      const current = await withRetries(() => this.context.readLive(), this.signal);
+      replaced = replacedMigrations(current);
+      await withRetries(() => this.context.store.save(), this.signal);
       for (const job of replaced.jobs.filter(({ metadata }) => !metadata.deletionTimestamp)) {
-        await patiently(() => this.stop(job, survey.live), this.signal);
+        await withRetries(() => this.stop(job, current.live), this.signal);
       }
       const running = listed(replaced.pods.filter(hasCommandStarted).map(displayName));
       this.narrator.awaited = `the end of ${running || listed([...replaced.jobs, ...replaced.pods].map(displayName))}`;
@@ -41,7 +41,7 @@ export class Replacement {
           `if it hangs, cdk8s-patterns inspect finds a lock, and this ends it: ${this.stopCommand(pod)}`));
       }
       replaced.pods.forEach(({ metadata }) => followed.add(metadata.uid));
-      await this.log?.show(survey.live.ofType('Pod').filter(({ metadata }) => followed.has(metadata.uid)));
+      await this.log?.show(current.live.ofType('Pod').filter(({ metadata }) => followed.has(metadata.uid)));
       if (!isOver(replaced)) {
         if (Date.now() > deadline) {
           this.narrator.warn(`nothing was applied: the deploy has waited for ${this.narrator.awaited}`);
@@ -55,17 +55,17 @@ export class Replacement {
   }
 
   private stopCommand(pod: KubeObject): string {
-    const { flags } = this.site.kubectl;
+    const { flags } = this.context.kubectl;
     return commandLine('kubectl', ...flags, '-n', namespaceOf(pod), 'delete', 'pod', pod.metadata.name);
   }
 
   private async stop(job: KubeObject, live: ObjectSet): Promise<void> {
     const limit = lastAttemptOf(job, live);
     if (limit === undefined) {
-      await this.site.writer.delete([job], live, this.signal);
+      await this.context.writer.delete([job], live, this.signal);
       this.narrator.warn(`deleted ${displayName(job)}, which is replaced, and whose command wasn't running`);
     } else if (limit < (job.spec.backoffLimit ?? Infinity)) {
-      await this.site.writer.patch(job, { spec: { backoffLimit: limit } });
+      await this.context.writer.patch(job, { spec: { backoffLimit: limit } });
       if (!this.limited.has(job.metadata.uid)) {
         this.limited.set(job.metadata.uid, job);
         this.narrator.warn(`${displayName(job)} is replaced, and gets no further attempt`);
@@ -77,7 +77,7 @@ export class Replacement {
   private async restoreLimits(): Promise<void> {
     for (const job of this.limited.values()) {
       const { backoffLimit } = job.spec;
-      await patiently(() => this.site.writer.patch(job, { spec: { backoffLimit } }), this.signal);
+      await withRetries(() => this.context.writer.patch(job, { spec: { backoffLimit } }), this.signal);
     }
   }
 }

@@ -7,16 +7,16 @@ import { Snapshot, State, unappliedField } from '../progress/diagnosis';
 import { listed } from '../../analysis/updates';
 import { Narrator, POLL_MS, Reading, failedIn, logsOfFailure, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';
-import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../terminal';
+import { ExitCode, InputError, Invocation, forTerminal } from '../terminal';
 import { mark } from './marking';
 import { MigrationLog } from './migration-log';
 import { OrderedApply } from './ordered-apply';
-import { patiently } from './patience';
+import { withRetries } from './retries';
 import { unchangedOf } from './plan';
 import type { Approved } from './preparation';
 import { Replacement } from './replacement';
 import { secretNotice } from './secret-notice';
-import type { Site, Survey } from './site';
+import type { ReleaseContext, LiveState } from './context';
 
 const WAY_ON = 'The objects remain as after kubectl apply. Correct the failure, and deploy again.';
 const WAY_BACK = 'To go back, check that the previous version works with the data as it is now. '
@@ -38,11 +38,11 @@ export class Rollout {
   private readonly log?: MigrationLog;
 
   constructor(
-    private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation,
+    private readonly context: ReleaseContext, private readonly approved: Approved, private readonly invocation: Invocation,
     private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {
-    this.log = invocation.options['no-logs'] ? undefined : new MigrationLog(site.cluster, narrator, approved.before.live);
-    this.unchanged = unchangedOf(approved.plan, approved.before, invocation.options);
+    this.log = context.options.withLogs ? new MigrationLog(context.cluster, narrator, approved.before.live) : undefined;
+    this.unchanged = unchangedOf(approved.plan, approved.before, context.options);
     this.order = new OrderedApply(approved, {
       apply: (objects) => this.apply(objects, approved.before.live),
       wait: async (objects, isEnough) => {
@@ -55,12 +55,12 @@ export class Rollout {
 
   /** Succeeds only if the new manifests are running. */
   public async run(): Promise<ExitCode> {
-    const [{ options, print }, { store }] = [this.invocation, this.site];
+    const [{ print }, { store, options }] = [this.invocation, this.context];
     const state = await this.rollOut();
     if (state === 'done') {
-      const live = await this.settle(this.site.charts, this.approved.plan.prune, this.approved.plan.strays.unreported);
+      const live = await this.settle(this.context.charts, this.approved.plan.prune, this.approved.plan.untracked.unreported);
       store.conclude('deployed');
-      print([...await secretNotice(this.site, live), 'Deployed.'].join('\n'));
+      print([...await secretNotice(this.context, live), 'Deployed.'].join('\n'));
       return ExitCode.OK;
     }
     store.conclude(state === 'failed' ? 'failed' : 'timed out');
@@ -70,29 +70,29 @@ export class Rollout {
   }
 
   private async rollOut(): Promise<State> {
-    const [{ plan, before }, { options }] = [this.approved, this.invocation];
+    const [{ plan, before }, { probeSeconds }] = [this.approved, this.context.options];
     const { manifests, live } = before;
     this.startClock();
-    if (!await new Replacement(this.site, this.narrator, this.log, this.signal).run(before, this.deadline)) {
+    if (!await new Replacement(this.context, this.narrator, this.log, this.signal).run(before, this.deadline)) {
       return 'waiting';
     }
     // a mark would outdate the `resourceVersion` of an exported manifest
     const exported = new ObjectSet(manifests.filter(({ metadata }) => metadata.resourceVersion));
-    await this.mark(this.site.charts, new ObjectSet(live.all.filter((object) => !exported.get(idOf(object)))));
+    await this.mark(this.context.charts, new ObjectSet(live.all.filter((object) => !exported.get(idOf(object)))));
     await this.delete(plan.prune.filter(isAutoscaler), live);
-    this.probes = options['probe-timeout'] && new ProbeWatch(live, secondsOf(options, 'probe-timeout'));
+    this.probes = probeSeconds === undefined ? undefined : new ProbeWatch(live, probeSeconds);
     const state = await this.order.run();
     return state === 'done' ? this.report(await this.wait(manifests, before, this.probes)) : state;
   }
 
   /** Returns the last lines of the output. */
   private async rollBack(): Promise<string> {
-    const { options, warn } = this.invocation;
-    if (options['no-rollback']) {
+    const { warn } = this.invocation;
+    if (!this.context.options.rollsBack) {
       return 'Failed, and not rolled back because of --no-rollback.';
     }
     this.startClock();
-    const { obstacles, previous, restored: changed, unstarted, started, survey } = await this.decide();
+    const { obstacles, previous, restored: changed, unstarted, started, current } = await this.decide();
     const restored = changed.filter((object) => !this.order.unapplied.some((one) => idOf(one) === idOf(object)));
     if (obstacles.length > 0) {
       const reasons = obstacles.map((obstacle) => `  ${forTerminal(obstacle)}`);
@@ -102,44 +102,44 @@ export class Rollout {
     this.logs.forEach((line) => warn(line));
     warn('rolling back to what ran before this deploy. To inspect the failed pods, deploy with --no-rollback');
     const { before } = this.approved;
-    const charts = this.site.charts.map((chart, i) => chartBefore(chart, before.own[i], before, previous));
+    const charts = this.context.charts.map((chart, i) => chartBefore(chart, before.own[i], before, previous));
     const manifests = previous.all;
-    const added = new ObjectSet(this.site.manifests.filter((object) => !before.live.get(idOf(object))));
-    const restrictions = leftoversOf({ ...survey, manifests }, false).prune
+    const added = new ObjectSet(this.context.manifests.filter((object) => !before.live.get(idOf(object))));
+    const restrictions = leftoversOf({ ...current, manifests }, false).prune
       .filter((object) => added.get(idOf(object)) && restricts(object, before.live));
-    await this.delete([...unstarted, ...restrictions], survey.live);
+    await this.delete([...unstarted, ...restrictions], current.live);
     // these are as they were read, whatever their manifests say
     this.rewritten.push(...manifests.filter((object) => !restored.includes(object)).map(idOf));
     this.applied.clear();
-    if (!await this.apply(restored, survey.live, charts)
-      || this.report(await this.wait(manifests.filter(({ kind }) => kind !== 'Job'), survey)) !== 'done') {
+    if (!await this.apply(restored, current.live, charts)
+      || this.report(await this.wait(manifests.filter(({ kind }) => kind !== 'Job'), current)) !== 'done') {
       return 'Failed, and the rollback hasn\'t succeeded either.';
     }
     await this.settle(charts, added.all);
-    this.site.store.conclude('rolled back');
+    this.context.store.conclude('rolled back');
     const ran = started.filter((job) => componentOf(job) !== 'credentials').map(displayName);
     return `Failed, and rolled back.${ran.length > 0 ? ` The changes of ${listed(ran)} to schemas and data remain.` : ''}`;
   }
 
   /** Decides about the rollback, once the Jobs and rollouts that it must not interrupt have ended. */
-  private async decide(): Promise<Rollback & { survey: Survey }> {
+  private async decide(): Promise<Rollback & { current: LiveState }> {
     const { before } = this.approved;
     for (let isFirst = true; ; isFirst = false) {
-      const survey = await this.patiently(() => this.site.survey(this.site.manifests, this.rewritten));
-      const status = this.probes?.judge(survey.status, survey.snapshot.now) ?? survey.status;
+      const current = await this.withRetries(() => this.context.readLive(this.context.manifests, this.rewritten));
+      const status = this.probes?.judge(current.status, current.snapshot.now) ?? current.status;
       failedIn(status).forEach((name) => this.failed.add(name));
-      await this.showLogs(survey.snapshot);
+      await this.showLogs(current.snapshot);
       const applied = new ObjectSet([...this.applied.values()]);
-      const rollback = rollbackOf({ ...survey, before, applied, constructs: status.constructs, failed: this.failed });
+      const rollback = rollbackOf({ ...current, before, applied, constructs: status.constructs, failed: this.failed });
       const unwell = unwellIn(before.snapshot, rollback.previous.all);
       rollback.obstacles.push(...unwell.map((name) => `${name} wasn't healthy before this deploy`));
       const running = listed(rollback.awaited.map((object) =>
         `${object.kind === 'Job' ? '' : 'the rollout of '}${displayName(object)}`));
       if (rollback.obstacles.length > 0 || running === '') {
-        return { ...rollback, survey };
+        return { ...rollback, current };
       }
       if (Date.now() > this.deadline) {
-        return { ...rollback, survey, obstacles: [`${running} is still running`] };
+        return { ...rollback, current, obstacles: [`${running} is still running`] };
       }
       this.narrator.awaited = `the end of ${running}`;
       if (isFirst) {
@@ -151,29 +151,29 @@ export class Rollout {
 
   /** Records charts as running, and then prunes, but only `shown`: what the plan has shown, or this run has added. Returns the cluster. */
   private async settle(charts: SourceChart[], shown: KubeObject[], reported: KubeObject[] = []): Promise<ObjectSet> {
-    const { store } = this.site;
-    const survey = await this.patiently(() => this.site.survey(objectsOf(charts)));
-    const { prune, keep } = leftoversOf(survey, true);
+    const { store } = this.context;
+    const current = await this.withRetries(() => this.context.readLive(objectsOf(charts)));
+    const { prune, keep } = leftoversOf(current, true);
     const record = (left: KubeObject[]): void => {
-      const remaining = new ObjectSet([...left, ...keep.keys(), ...reportedIn(survey)]);
-      const [first, ...rest] = charts.map((chart, i) => recordAfter(chart, survey.own[i], survey.live, remaining));
+      const remaining = new ObjectSet([...left, ...keep.keys(), ...reportedIn(current)]);
+      const [first, ...rest] = charts.map((chart, i) => recordAfter(chart, current.own[i], current.live, remaining));
       store.records = [...store.records.filter((one) => !charts.some((chart) => isSameChart(one, chart))), recordReported(first, reported), ...rest];
     };
     const ids = new Set(shown.map(idOf));
     record(prune);
-    await this.patiently(() => store.save());
-    await this.delete(prune.filter((object) => ids.has(idOf(object))), survey.live);
+    await this.withRetries(() => store.save());
+    await this.delete(prune.filter((object) => ids.has(idOf(object))), current.live);
     record(prune.filter((object) => !ids.has(idOf(object))));
     [...keep].filter(([object, reason]) => reason && ids.has(idOf(object)))
       .forEach(([object, reason]) => this.invocation.warn(`${displayName(object)} remains because ${reason}`));
-    return survey.live;
+    return current.live;
   }
 
   /** Returns whether all objects were accepted. kubectl continues after one that is rejected. */
-  private async apply(objects: KubeObject[], live: ObjectSet, charts = this.site.charts): Promise<boolean> {
-    const { store, writer } = this.site;
+  private async apply(objects: KubeObject[], live: ObjectSet, charts = this.context.charts): Promise<boolean> {
+    const { store, writer } = this.context;
     this.signal.throwIfAborted();
-    await this.patiently(() => store.save());
+    await this.withRetries(() => store.save());
     let applied: ObjectSet;
     try {
       const sent = await writer.apply(objects.filter((object) => !this.unchanged.has(object)), live);
@@ -183,7 +183,7 @@ export class Rollout {
         throw error;
       }
       this.invocation.warn(`error: ${error.message}`);
-      const { live: left } = await this.patiently(() => this.site.survey());
+      const { live: left } = await this.withRetries(() => this.context.readLive());
       objects.flatMap((object) => left.get(idOf(object)) ?? []).forEach((one) => this.applied.set(idOf(one), one));
       await this.mark(charts, left);
       return false;
@@ -201,7 +201,7 @@ export class Rollout {
 
   /** Without its marks, an object is still protected by the record, so a failure doesn't stop the rollout. */
   private async mark(charts: SourceChart[], live: ObjectSet): Promise<void> {
-    await this.patiently(() => mark(this.site, charts, live, this.invocation.options['take-over']))
+    await this.withRetries(() => mark(this.context, charts, live, this.context.options.takeOver))
       .catch((error) => this.invocation.warn(`warning: not all objects are marked as those of this source: ${error.message}`));
   }
 
@@ -209,19 +209,19 @@ export class Rollout {
     this.signal.throwIfAborted();
     if (objects.length > 0) {
       this.narrator.awaited = `the deletion of ${listed(objects.map(displayName))}`;
-      await this.patiently(() => this.site.store.save());
-      await this.patiently(() => this.site.writer.delete(objects, live, this.signal));
+      await this.withRetries(() => this.context.store.save());
+      await this.withRetries(() => this.context.writer.delete(objects, live, this.signal));
       objects.forEach((object) => this.invocation.warn(`deleted ${displayName(object)}`));
     }
   }
 
   /** `before`: the cluster just before the apply of the objects. `isEnough` ends the wait before all of them are done. */
-  private async wait(objects: KubeObject[], before: Survey, probes?: ProbeWatch, isEnough?: (snapshot: Snapshot) => boolean): Promise<Reading> {
-    const reader = await this.patiently(() => this.site.readerOf(objects, this.rewritten));
+  private async wait(objects: KubeObject[], before: LiveState, probes?: ProbeWatch, isEnough?: (snapshot: Snapshot) => boolean): Promise<Reading> {
+    const reader = await this.withRetries(() => this.context.readerOf(objects, this.rewritten));
     const oldFailures = new OldFailures(before);
     const applied = objects.flatMap((object) => this.applied.get(idOf(object)) ?? []);
     const read = async (since?: number): Promise<Reading> => {
-      const { snapshot, status } = await this.patiently(() => reader.read(since));
+      const { snapshot, status } = await this.withRetries(() => reader.read(since));
       const judged = oldFailures.judge(probes?.judge(status, snapshot.now) ?? status, snapshot);
       const result = withExpiredJobs(judged, snapshot, applied);
       await this.showLogs(snapshot);
@@ -240,8 +240,8 @@ export class Rollout {
     await this.log?.show(live.filter((pod) => pod.kind === 'Pod' && jobs.some((job) => isOwnedBy(pod, job))));
   }
 
-  private patiently<T>(call: () => Promise<T>): Promise<T> {
-    return patiently(call, this.signal);
+  private withRetries<T>(call: () => Promise<T>): Promise<T> {
+    return withRetries(call, this.signal);
   }
 
   private report({ status, snapshot }: Reading): State {
@@ -253,7 +253,7 @@ export class Rollout {
   }
 
   private startClock(): void {
-    this.deadline = Date.now() + secondsOf(this.invocation.options, 'timeout') * 1000;
+    this.deadline = Date.now() + this.context.options.timeoutSeconds * 1000;
   }
 }
 

@@ -2,12 +2,12 @@ import { SecretUse, secretUses, stalePods } from './rules';
 import { KubeObject, ObjectSet, commandLine, idOf, namespaceOf } from '../../analysis/objects';
 import { listed } from '../../analysis/updates';
 import { InputError, forTerminal } from '../terminal';
-import type { Site } from './site';
+import type { ReleaseContext } from './context';
 
 const nameOf = ({ metadata }: KubeObject): string => metadata.name;
 
 /** Returns the lines that name the pods which are older than a Secret outside of the manifests, and their restart. */
-export async function secretNotice({ manifests, cluster, kubectl }: Site, live: ObjectSet): Promise<string[]> {
+export async function secretNotice({ manifests, cluster, kubectl }: ReleaseContext, live: ObjectSet): Promise<string[]> {
   const bySecret = [...Map.groupBy(secretUses(manifests, live), ({ secret }) => idOf(secret)).values()];
   const named = bySecret.map(([{ secret }]) => secret);
   const found = await cluster.findPermitted(named).then(({ objects }) => objects)

@@ -4,23 +4,23 @@ import { constructName } from '../progress/diagnosis';
 import { commandFor, secretCalled, sessionIn } from '../cluster';
 import { differenceIn, findLocation, readSecretBackup, secretBackupsIn, storeSecrets } from '../stores';
 import { Invocation, stopAt } from '../terminal';
-import type { Site } from './site';
+import type { ReleaseContext } from './context';
 
 /**
  * Restores the declared Secrets of each namespace that has no workloads yet, as after a disaster, if their backup has
  * `autoRecover`. It only adds keys. Returns whether it has changed a Secret.
  */
 export async function recoverSecrets(
-  site: Site, live: ObjectSet, invocation: Invocation, signal: AbortSignal,
+  context: ReleaseContext, live: ObjectSet, invocation: Invocation, signal: AbortSignal,
 ): Promise<boolean> {
-  const { manifests } = site;
+  const { manifests } = context;
   let hasChanged = false;
   for (const cronJob of secretBackupsIn(manifests).filter((one) => isNew(namespaceOf(one), manifests, live))) {
-    const session = sessionIn(site.session, namespaceOf(cronJob));
-    if (!await mayRecover(site, cronJob)) {
+    const session = sessionIn(context.session, namespaceOf(cronJob));
+    if (!await mayRecover(context, cronJob)) {
       continue;
     }
-    if (invocation.options['dry-run']) {
+    if (context.options.dryRun) {
       invocation.warn(`a deploy restores missing Secrets from the backups of ${constructName(cronJob)}, `
         + 'if there are any');
       continue;
@@ -47,7 +47,7 @@ function isNew(namespace: string, manifests: KubeObject[], live: ObjectSet): boo
 }
 
 /** The plan reports missing Secrets of the store. A user without access to Secrets restores none. */
-async function mayRecover({ manifests, cluster }: Site, cronJob: KubeObject): Promise<boolean> {
+async function mayRecover({ manifests, cluster }: ReleaseContext, cronJob: KubeObject): Promise<boolean> {
   const namespace = namespaceOf(cronJob);
   const location = findLocation(manifests, 'the manifests', `${namespace}/${constructName(cronJob)}`);
   if (!location.config.backup.autoRecover || declaredSecrets(manifests).length === 0) {

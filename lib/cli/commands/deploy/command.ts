@@ -3,7 +3,7 @@ import {
 } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
-  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, misplaced,
+  ReleaseInput, ForgottenImage, RELEASE_OPTIONS, ReleaseContext, stageInput, ReleaseOptions, releaseOptionsOf, forgottenImage, misplaced,
   olderCheckout, provenanceOf, readSource, release, rolledBackVersion,
 } from '../../releases';
 import { Command, ExitCode, Invocation, stopAt } from '../../terminal';
@@ -22,21 +22,20 @@ export const command: Command = {
     ...CLUSTER_OPTIONS,
   },
   run(invocation) {
-    checkReleaseOptions(invocation);
-    const { args, options } = invocation;
-    return options.stage !== undefined && args.length === 0 ? deployStage(invocation) : deployFiles(invocation);
+    const isOfStage = invocation.options.stage !== undefined && invocation.args.length === 0;
+    return (isOfStage ? deployStage : deployFiles)(releaseOptionsOf(invocation), invocation);
   },
 };
 
-async function deployStage(invocation: Invocation): Promise<ExitCode> {
-  const session = await openSession(invocation, { writes: !invocation.options['dry-run'], synthesizes: true });
+async function deployStage(options: ReleaseOptions, invocation: Invocation): Promise<ExitCode> {
+  const session = await openSession(invocation, { writes: !options.dryRun, synthesizes: true });
   const stage = session.stage!;
-  if (stage.name === PREVIEW && !invocation.options['dry-run']) {
+  if (stage.name === PREVIEW && !options.dryRun) {
     await ensureNamespace(session);
   }
   const deploy = (synthesis: Synthesis): Promise<ExitCode> => {
     checkManifests(session, [synthesis.manifests]);
-    return deployGuarded(cargoOf(stage, synthesis), session, invocation);
+    return deployGuarded(stageInput(stage, synthesis), session, options, invocation);
   };
   return deploy(await stage.synthesize()).catch(async (error) => {
     if (!(error instanceof ForgottenImage && error.isOlder)) {
@@ -46,17 +45,19 @@ async function deployStage(invocation: Invocation): Promise<ExitCode> {
   });
 }
 
-async function deployFiles(invocation: Invocation): Promise<ExitCode> {
+async function deployFiles(options: ReleaseOptions, invocation: Invocation): Promise<ExitCode> {
   const { manifests, definitions } = readSource(invocation);
-  const session = await openSession(invocation, { writes: !invocation.options['dry-run'], manifests });
-  stopAt(invocation, misplaced(manifests, invocation.options.namespace));
-  return deployGuarded({ definitions, provenance: () => provenanceOf(invocation.args) }, session, invocation);
+  const session = await openSession(invocation, { writes: !options.dryRun, manifests });
+  stopAt(invocation, misplaced(manifests, options.namespace));
+  return deployGuarded({ definitions, provenance: () => provenanceOf(invocation.args) }, session, options, invocation);
 }
 
 /** The history is compared when no other deploy is running, because that may bring another image. */
-async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocation): Promise<ExitCode> {
+async function deployGuarded(
+  input: ReleaseInput, session: Session, options: ReleaseOptions, invocation: Invocation,
+): Promise<ExitCode> {
   const { stage } = session;
-  const check: Cargo['check'] = ({ store, manifests, charts }) => {
+  const check: ReleaseInput['check'] = ({ store, manifests, charts }) => {
     const history = store.historyOf(charts[0].namespace);
     const forgotten = stage && !invocation.options['reset-image']
       && forgottenImage(stage, history, manifests, stage.isNamed && invocation.args.length === 0);
@@ -65,8 +66,8 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
     }
     stopAt(invocation, [
       ...stage?.isNamed ? olderCheckout(stage, history) : [],
-      ...rolledBackVersion(cargo, manifests, history, stage),
+      ...rolledBackVersion(input, manifests, history, stage),
     ]);
   };
-  return release(await Site.open(invocation, session, { ...cargo, check }), invocation);
+  return release(await ReleaseContext.open(options, session, { ...input, check }), invocation);
 }

@@ -5,7 +5,7 @@ import {
   NAMESPACE_OPTIONS, PREVIEW, Session, Synthesis, Variables, checkManifests, commandFor, openSession, variablesIn,
 } from '../../cluster';
 import {
-  Cargo, NumberedDeploy, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, commitCalled, deployNumbered, digestOf,
+  ReleaseInput, NumberedDeploy, RELEASE_OPTIONS, ReleaseContext, stageInput, releaseOptionsOf, commitCalled, deployNumbered, digestOf,
   imagesIn, mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, undoneIn, withCheckout,
 } from '../../releases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
@@ -23,11 +23,11 @@ export const command: Command = {
   async run(invocation) {
     const { options, warn } = invocation;
     const number = numberIn('rollback', invocation);
-    checkReleaseOptions(invocation);
+    const given = releaseOptionsOf(invocation);
     if (options.stage === undefined) {
       throw new InputError('rollback needs a stage: use its script or --stage, or take the steps that history prints');
     }
-    const session = await openSession(invocation, { writes: !options['dry-run'] });
+    const session = await openSession(invocation, { writes: !given.dryRun });
     const [stage, history] = [session.stage!, await readHistory(session)];
     const goal = number === undefined ? previousOf(history) : deployNumbered(number, history, session.namespace);
     if (goal === undefined) {
@@ -46,24 +46,23 @@ export const command: Command = {
     });
     checkManifests(session, [synthesis.manifests]);
     checkSameness(goal, synthesis, commit, session, invocation);
-    const { definitions, provenance } = cargoOf(stage, synthesis);
+    const { definitions, provenance } = stageInput(stage, synthesis);
     const revision = { ...options.revision ? {} : goal.revision, commit };
-    const cargo: Cargo = {
+    const input: ReleaseInput = {
       definitions,
       provenance: () => ({ ...provenance(), revision, variables: goal.variables, goal: goal.goal ?? goal.number }),
-      check: (site, survey) => {
-        checkLatest(history, site, session);
-        const job = site.manifests.filter(isMigration).find((one) => survey.live.get(idOf(one)) === undefined);
+      check: (context, current) => {
+        checkLatest(history, context, session);
+        const job = context.manifests.filter(isMigration).find((one) => current.live.get(idOf(one)) === undefined);
         if (job !== undefined) {
           throw new InputError(`the migration of the deploy ${goal.number} would run again, because the cluster has no `
             + `${displayName(job)}: if it may, check out ${shortCommit(commit)}, and deploy it`);
         }
       },
     };
-    const isServerSide = options['server-side'] ?? goal.flags.includes('--server-side');
-    const asThen = { ...invocation, options: { ...options, 'server-side': isServerSide } };
-    const code = await release(await Site.open(asThen, session, cargo), asThen);
-    if (code === ExitCode.OK && !options['dry-run']) {
+    const serverSide = given.serverSide || goal.flags.includes('--server-side');
+    const code = await release(await ReleaseContext.open({ ...given, serverSide }, session, input), invocation);
+    if (code === ExitCode.OK && !given.dryRun) {
       adviseRevert(history, goal, commit, invocation);
     }
     return code;
@@ -123,7 +122,7 @@ function checkSameness(
 }
 
 /** After another deploy, the previous version is another one. */
-function checkLatest(history: NumberedDeploy[], { store }: Site, session: Session): void {
+function checkLatest(history: NumberedDeploy[], { store }: ReleaseContext, session: Session): void {
   const latest = store.historyOf(session.namespace).filter(({ id }) => id !== store.deploy?.id).pop();
   if (latest?.id !== history[history.length - 1].id) {
     throw new InputError(`another deploy has run meanwhile: check ${commandFor(session, 'history')}, and try again`);

@@ -4,31 +4,31 @@ import {
 import { KubeObject, ObjectSet, idOf, isVersioned } from '../../analysis/objects';
 import { ClusterReader, Kubectl, RELATED, Session, resourceOf, withFinishedJobs } from '../cluster';
 import { Reading, StatusReader } from '../progress';
-import type { Invocation } from '../terminal';
 import type { Provenance } from './history';
+import type { ReleaseOptions } from './options';
 import { RecordStore } from './record-store';
 import { Definition, PlacedSource, placedIn } from './source';
 import { ClusterWriter } from './writer';
 
 /** The cluster at one moment. */
-export interface Survey extends Inventory, Reading {}
+export interface LiveState extends Inventory, Reading {}
 
 /** What a release deploys. */
-export interface Cargo {
+export interface ReleaseInput {
   readonly definitions: Definition[];
   provenance(): Provenance;
   /** Throws if it must not be deployed. It is called before each plan, when no other deploy is running. */
-  check?(site: Site, survey: Survey): void;
+  check?(context: ReleaseContext, current: LiveState): void;
 }
 
 /** The charts of a deploy, and the cluster that they are for. */
-export class Site {
-  public static async open(invocation: Invocation, session: Session, cargo: Cargo): Promise<Site> {
+export class ReleaseContext {
+  public static async open(options: ReleaseOptions, session: Session, input: ReleaseInput): Promise<ReleaseContext> {
     const { cluster, namespace } = session;
-    const source = placedIn(cluster, cargo.definitions, namespace);
+    const source = placedIn(cluster, input.definitions, namespace);
     const objects = await withFinishedJobs([...source.files.keys()], cluster);
     const files = new Map([...source.files.values()].map((paths, i) => [objects[i], paths]));
-    return new Site(invocation, session, { ...source, files }, cargo);
+    return new ReleaseContext(options, session, { ...source, files }, input);
   }
 
   public readonly kubectl: Kubectl;
@@ -39,14 +39,14 @@ export class Site {
   private division: Division;
 
   private constructor(
-    private readonly invocation: Invocation, public readonly session: Session,
-    public readonly source: PlacedSource, public readonly cargo: Cargo,
+    public readonly options: ReleaseOptions, public readonly session: Session,
+    public readonly source: PlacedSource, public readonly input: ReleaseInput,
   ) {
-    const [{ options }, { kubectl, cluster }] = [invocation, session];
+    const { kubectl, cluster } = session;
     [this.kubectl, this.cluster] = [kubectl, cluster];
     this.manifests = [...source.files.keys()];
     this.division = chartsOf(source, []);
-    this.writer = new ClusterWriter(session, options['server-side'], options['force-conflicts']);
+    this.writer = new ClusterWriter(session, options.serverSide, options.forceConflicts);
     this.store = new RecordStore(cluster, this.writer, this.namespacesOf([]));
   }
 
@@ -58,7 +58,7 @@ export class Site {
   public async readRecords(): Promise<string | undefined> {
     const holder = await this.store.read();
     const beside = await this.store.readBeside(this.namespacesOf(this.manifests));
-    this.division = chartsOf(this.source, [...this.store.records, ...beside], this.invocation.options['take-over']);
+    this.division = chartsOf(this.source, [...this.store.records, ...beside], this.options.takeOver);
     return this.store.include(this.namespacesOf([])) ? this.readRecords() : holder;
   }
 
@@ -78,13 +78,13 @@ export class Site {
 
   /** Returns a reader for the status of manifests that were just applied, perhaps with their definitions. */
   public async readerOf(declared: KubeObject[], rewritten: string[]): Promise<StatusReader> {
-    const withLogs = !this.invocation.options['no-logs'];
+    const { withLogs } = this.options;
     const scope = { declared, rewritten, namespaces: this.namespacesOf(declared), resources: ['ResourceQuota'], withLogs };
     return new StatusReader(this.kubectl, scope, await this.clusterWith(declared));
   }
 
   /** Reads all objects that the manifests or their records name, those beside them, and the records that may claim them. */
-  public async survey(manifests = this.manifests, rewritten?: string[]): Promise<Survey> {
+  public async readLive(manifests = this.manifests, rewritten?: string[]): Promise<LiveState> {
     const own = this.charts.map(({ name, namespace }) => this.store.records.find((record) => isSameChart({ name, namespace }, record))
       ?? { name, namespace, entries: [] });
     const named = [...manifests, ...own.flatMap(({ entries }) => entries.map(({ object }) => object))];

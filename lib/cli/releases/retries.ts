@@ -8,7 +8,7 @@ const PAUSE_SECONDS = 2;
 const FINAL = /\((Forbidden|Invalid|BadRequest)\)|is invalid|denied the request/;
 
 /** Repeats a call while a request fails. Once a deploy has changed the cluster, one lost request must not end it. */
-export async function patiently<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
+export async function withRetries<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (let end: number | undefined; ;) {
     try {
       return await call();

@@ -3,11 +3,11 @@ import { join } from 'path';
 import type { ProjectStage, Synthesis } from '../cluster';
 import type { Manifests } from '../manifests';
 import { checkedOut } from './provenance';
-import type { Cargo } from './site';
+import type { ReleaseInput } from './context';
 import { definitionsOf } from './source';
 
 /** Returns a synthesis as if it were in the stage's folder in `dist`, so that it continues that folder's records. */
-export function cargoOf(stage: ProjectStage, { manifests, variables }: Synthesis): Cargo {
+export function stageInput(stage: ProjectStage, { manifests, variables }: Synthesis): ReleaseInput {
   const revision = checkedOut(stage.targets.folder);
   return {
     definitions: definitionsOf(manifests, stage.path),

@@ -4,7 +4,7 @@ import { LAST_APPLIED, wasApplied } from '../../analysis/updates';
 import { RELATED, WITH_DATA, ofSameApplication, resourceOf } from '../cluster';
 
 /** The objects beside the manifests that the gate must consider, although nothing proves that they have left them. */
-export interface Strays {
+export interface Untracked {
   /** Those that `diff --cluster` would count as removed, and that no plan has reported yet. */
   readonly unreported: KubeObject[];
   /** Those with data that another file or chart of the same app has, while the source adds one of their kind. */
@@ -13,8 +13,8 @@ export interface Strays {
   readonly unrelated: KubeObject[];
 }
 
-/** Finds the strays in the cluster, with or without a record. None of them is ever pruned. */
-export function straysOf(inventory: Inventory): Strays {
+/** Finds them in the cluster, with or without a record. None of them is ever pruned. */
+export function untrackedIn(inventory: Inventory): Untracked {
   const { manifests, own, others, elsewhere, live } = inventory;
   const [declared, owners] = [new ObjectSet(manifests), new Owners(inventory)];
   const entries = new Map(own.flatMap((record) => record.entries).map((entry) => [idOf(entry.object), entry]));

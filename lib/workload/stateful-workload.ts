@@ -57,7 +57,7 @@ export interface StatefulWorkloadProps extends ProgramPodProps {
 }
 
 const REVISIONS = 5;
-const IMMUTABLE_FIELDS = immutableFields({ ...Kube.StatefulSet.GVK, metadata: {} });
+const IMMUTABLE_FIELDS = immutableFields({ ...Kube.StatefulSet.GVK, metadata: { name: '' } });
 
 /** The API server adds these to the template; without them, applying the same again would count as a change. */
 const CLAIM_DEFAULTS = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', status: { phase: 'Pending' } };

@@ -37,7 +37,7 @@ export function expansionOf({ metadata }: KubeObject, template: string): { size:
 
 /** Returns the role of a workload that this library has rendered: `web`, `database`, `controller`, … */
 export function componentOf(object: KubeObject): string | undefined {
-  return isOfLibrary(object) ? object.metadata.labels['app.kubernetes.io/component'] : undefined;
+  return isOfLibrary(object) ? object.metadata.labels!['app.kubernetes.io/component'] : undefined;
 }
 
 /**

@@ -32,5 +32,5 @@ export function withOrigin(manifest: KubeObject): KubeObject {
 /** Returns the name that a workload had at the synthesis, if it has another name or namespace now. */
 export function formerName(object: KubeObject): string | undefined {
   const origin = object.metadata.annotations?.[SYNTHESIZED_AS];
-  return [object.metadata.name, qualifiedName(object)].includes(origin) ? undefined : origin;
+  return [object.metadata.name, qualifiedName(object)].includes(origin!) ? undefined : origin;
 }

@@ -29,7 +29,7 @@ const COUNTED = /^(PersistentVolumeClaim|Service|Ingress|\w+Route|\w*NetworkPoli
 export function topologyOf(manifests: KubeObject[], options: ClusterOptions = {}, namespace = 'default'): Topology {
   const given = manifests.map((object) => ({ ...inNamespace(object, namespace), spec: isMap(object.spec) ? object.spec : {} }));
   const { objects: own, pods } = withoutCreated(numbered(given));
-  const declared = withoutOnDemand(own).filter(({ metadata }) => !/^test/.test(metadata.annotations?.['helm.sh/hook']))
+  const declared = withoutOnDemand(own).filter(({ metadata }) => !/^test/.test(metadata.annotations?.['helm.sh/hook'] ?? ''))
     .flatMap((object) => operatorObjects(object) ?? object);
   const unique = new Map(declared.map((object) => [idOf(object), object]));
   const objects = new ObjectSet(sortedBy(unique.values(), ({ kind, metadata }) => `${metadata.namespace} ${metadata.name} ${kind}`));

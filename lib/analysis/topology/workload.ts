@@ -42,7 +42,7 @@ export function workloadOf(object: KubeObject, objects: ObjectSet, pods: KubeObj
   const volumes = volumesOf(object, objects, scale.replicas);
   // Jobs and controllers use the image of a server for its client programs. Later containers are sidecars, such as a local cache
   const isEngine = isOfMembers(object);
-  const image = isEngine ? labels['app.kubernetes.io/name'] : mapsIn(podTemplateOf(object).spec.containers)[0]?.image;
+  const image = isEngine ? labels!['app.kubernetes.io/name'] : mapsIn(podTemplateOf(object).spec.containers)[0]?.image;
   const product = isJob || object.kind === 'DaemonSet' || isController(object) ? undefined : productOf(image);
   const hasData = product !== undefined || volumes.perPod.length > 0;
   return {

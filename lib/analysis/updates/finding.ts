@@ -34,7 +34,7 @@ export function finding(rule: RuleId, object: KubeObject, message: string, detai
 
 /** Returns the fields that identify an object. */
 export function withoutContent({ apiVersion, kind, metadata: { name, generateName, namespace } }: KubeObject): KubeObject {
-  return { apiVersion, kind, metadata: { ...name ? { name } : { generateName }, ...namespace && { namespace } } };
+  return { apiVersion, kind, metadata: { ...name ? { name } : { generateName }, ...namespace && { namespace } } as KubeObject['metadata'] };
 }
 
 /** Returns a kubectl command in the namespace of an object. */

@@ -94,14 +94,14 @@ export function updateOf(previous: KubeObject[], manifests: KubeObject[], option
 /** Whether a manifest is that of a hook that is deleted when it has run. */
 function isDeletedHook(object: KubeObject): boolean {
   const { annotations } = object.metadata;
-  return !isLive(object) && /succeeded/i.test(annotations?.['argocd.argoproj.io/hook-delete-policy'] ?? annotations?.['helm.sh/hook-delete-policy']);
+  return !isLive(object) && /succeeded/i.test(annotations?.['argocd.argoproj.io/hook-delete-policy'] ?? annotations?.['helm.sh/hook-delete-policy'] ?? '');
 }
 
 /** By default, a hook is deleted before it is created again. Helm also deletes an object that leaves the release to become a hook. */
 function replaces(hook: KubeObject, previous: KubeObject): boolean {
   const { annotations } = hook.metadata;
-  const policy = annotations['argocd.argoproj.io/hook-delete-policy'] ?? annotations['helm.sh/hook-delete-policy'];
-  const leavesRelease = !hookOf(previous) && annotations['helm.sh/hook'] && previous.metadata.annotations?.['helm.sh/resource-policy'] !== 'keep';
+  const policy = annotations!['argocd.argoproj.io/hook-delete-policy'] ?? annotations!['helm.sh/hook-delete-policy'];
+  const leavesRelease = !hookOf(previous) && annotations!['helm.sh/hook'] && previous.metadata.annotations?.['helm.sh/resource-policy'] !== 'keep';
   return leavesRelease || (runsInUpdate(hook) && (policy === undefined || /before/i.test(policy)));
 }
 

@@ -24,7 +24,7 @@ const LOG_SECONDS = 20;
 
 /** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
 export function resourceOf({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
-  return [kind, groupOf({ apiVersion, kind, metadata: {} })].filter(Boolean).join('.');
+  return [kind, groupOf({ apiVersion })].filter(Boolean).join('.');
 }
 
 /** Reads objects and logs from the pinned context. It never writes. */
@@ -112,7 +112,7 @@ export class ClusterReader {
 
   /** Returns the logs of a pod's containers in their order, without those that can't be read. */
   public async logOfPod({ metadata: { name, namespace }, spec }: KubeObject, tailLines?: number): Promise<string> {
-    const logs = containersOf(spec).map(({ name: container }) => this.log(namespace, name, { container, tailLines }));
+    const logs = containersOf(spec).map(({ name: container }) => this.log(namespace!, name, { container, tailLines }));
     return (await Promise.all(logs.map((log) => log.catch(() => '')))).join('');
   }
 

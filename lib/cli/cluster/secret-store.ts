@@ -46,13 +46,13 @@ export class SecretStore {
 
   /** The changes that bring back the values with which the programs last ran. */
   public get undoing(): Changes {
-    const added: string[] = JSON.parse(this.previous?.metadata.annotations[ADDED_KEYS] ?? '[]');
+    const added: string[] = JSON.parse(this.previous?.metadata.annotations?.[ADDED_KEYS] ?? '[]');
     return new Map([...added.map((key): [string, undefined] => [key, undefined]), ...valuesOf(this.previous)]);
   }
 
   /** The keys of the last change that the programs aren't known to run with. */
   public get lastKeys(): string[] {
-    return JSON.parse(this.previous?.metadata.annotations[LAST_KEYS] ?? 'null') ?? [...this.undoing.keys()];
+    return JSON.parse(this.previous?.metadata.annotations?.[LAST_KEYS] ?? 'null') ?? [...this.undoing.keys()];
   }
 
   /** Returns those of the changes that have an effect. */
@@ -69,7 +69,7 @@ export class SecretStore {
     const added = [...undoing].filter(([, value]) => !value).map(([key]) => key);
     const { apiVersion, kind, metadata } = this.secret!;
     const base = this.previous ?? secretCalled(this.name + PREVIOUS, this.session.namespace);
-    const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }];
+    const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid! }];
     this.previous = await this.save({ ...base, metadata: { ...base.metadata, ownerReferences }, data: {} }, undoing,
       { [ADDED_KEYS]: JSON.stringify(added), [LAST_KEYS]: JSON.stringify(keys) });
   }

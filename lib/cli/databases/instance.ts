@@ -11,7 +11,7 @@ export interface Instance {
 }
 
 /** Returns one of the recommended labels. */
-export const labelOf = ({ metadata }: KubeObject, key: string): string => metadata.labels?.[`app.kubernetes.io/${key}`];
+export const labelOf = ({ metadata }: KubeObject, key: string): string => metadata.labels?.[`app.kubernetes.io/${key}`] as string;
 
 /** Returns the StatefulSet of the only database or broker, or of the one called `wanted`: `NAME` or `NAMESPACE/NAME`. */
 export function findMembers(objects: KubeObject[], wanted?: string): KubeObject {

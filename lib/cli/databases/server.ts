@@ -86,7 +86,7 @@ export async function confirmReplacement({ session, name }: Server, invocation: 
 
 function membersCalled(name: string | undefined, namespace: string, objects: ObjectSet): KubeObject {
   const ofOperator = objects.ofType('Pod').flatMap(({ metadata }) => metadata.labels?.['cnpg.io/cluster'] ?? []);
-  if (ofOperator.includes(name)) {
+  if (ofOperator.includes(name!)) {
     throw new InputError(`CloudNativePG runs ${name}: use kubectl cnpg psql ${name} -n ${namespace}`);
   }
   const all = objects.ofType('StatefulSet').filter(isOfMembers)
@@ -100,7 +100,7 @@ export function primaryOf(members: KubeObject, objects: ObjectSet): string {
   const { name, namespace, uid } = members.metadata;
   const isBroker = labelOf(members, 'component') === 'broker';
   const pods = objects.ofType('Pod').filter(({ metadata }) =>
-    metadata.ownerReferences?.[0].uid === uid && (isBroker || metadata.labels.role === 'primary'));
+    metadata.ownerReferences?.[0].uid === uid && (isBroker || metadata.labels!.role === 'primary'));
   const pod = pods.find(isReady) ?? pods.find(({ status }) => status.phase === 'Running');
   if (pod === undefined) {
     throw new InputError(`${name} has no running ${isBroker ? 'member' : 'primary'}: `

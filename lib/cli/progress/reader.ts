@@ -97,5 +97,5 @@ export class StatusReader {
 
 function typeOfResource(resource: string): string {
   const [kind, ...group] = resource.split('.');
-  return typeOf({ apiVersion: `${group.join('.')}/v1`, kind, metadata: {} });
+  return typeOf({ apiVersion: `${group.join('.')}/v1`, kind });
 }

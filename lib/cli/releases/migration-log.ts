@@ -18,9 +18,9 @@ interface Position {
  * would end with its connection, and lose or repeat lines.
  */
 export class MigrationLog {
-  private readonly positions = new Map<string, Position>();
+  private readonly positions = new Map<string | undefined, Position>();
   /** The pods whose log is complete, by UID. */
-  private readonly finished: Set<string>;
+  private readonly finished: Set<string | undefined>;
 
   /** `before`: the cluster before the deploy, whose ended pods are no part of it. */
   public constructor(

@@ -14,7 +14,7 @@ export async function missingSecrets({ manifests, cluster, session }: ReleaseCon
     const { secret, secret: { metadata: { name, namespace } } } = one;
     const live = new ObjectSet(found).get(idOf(secret));
     const keys = missingKeys(one, live);
-    const place = sessionIn(session, namespace);
+    const place = sessionIn(session, namespace!);
     const problem = live ? 'it lacks the declared' : 'it doesn\'t exist, and needs the';
     const message = `${problem} ${keys.length > 1 ? 'keys' : 'key'} ${keys.join(', ')}`;
     return keys.length === 0 ? [] : finding('reference-broken', secret, message, {

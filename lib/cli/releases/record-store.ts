@@ -51,7 +51,7 @@ export class RecordStore {
   /** Reads the records. Returns the run that holds a lock, if there is one. */
   public async read(): Promise<string | undefined> {
     const secrets = await this.cluster.find(this.namespaces.map(secretIn));
-    this.secrets = new Map(secrets.map((secret) => [secret.metadata.namespace, secret]));
+    this.secrets = new Map(secrets.map((secret) => [secret.metadata.namespace!, secret]));
     this.records = secrets.flatMap(decoded);
     const locked = secrets.filter((secret) => ![undefined, this.identity].includes(holderOf(secret)));
     const renewals = locked.map(({ metadata }) => metadata.resourceVersion).join();
@@ -93,7 +93,7 @@ export class RecordStore {
 
   private async write(namespace: string, isLocked: boolean): Promise<void> {
     const resourceVersion = this.secrets.get(namespace)?.metadata.resourceVersion;
-    const annotations = isLocked ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
+    const annotations: KubeObject['metadata']['annotations'] = isLocked ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
     const charts = encoded(this.records.filter((record) => record.namespace === namespace && record.entries.length > 0));
     const history = this.deploy ? withDeploy(this.historyOf(namespace), this.deploy) : this.historyOf(namespace);
     const data = { charts, history: encodedHistory(history) };

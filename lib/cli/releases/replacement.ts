@@ -40,8 +40,8 @@ export class Replacement {
         replaced.pods.filter(hasCommandStarted).forEach((pod) => this.narrator.warn(
           `if it hangs, cdk8s-patterns inspect finds a lock, and this ends it: ${this.stopCommand(pod)}`));
       }
-      replaced.pods.forEach(({ metadata }) => followed.add(metadata.uid));
-      await this.log?.show(current.live.ofType('Pod').filter(({ metadata }) => followed.has(metadata.uid)));
+      replaced.pods.forEach(({ metadata }) => followed.add(metadata.uid!));
+      await this.log?.show(current.live.ofType('Pod').filter(({ metadata }) => followed.has(metadata.uid!)));
       if (!isOver(replaced)) {
         if (Date.now() > deadline) {
           this.narrator.warn(`nothing was applied: the deploy has waited for ${this.narrator.awaited}`);
@@ -66,8 +66,8 @@ export class Replacement {
       this.narrator.warn(`deleted ${displayName(job)}, which is replaced, and whose command wasn't running`);
     } else if (limit < (job.spec.backoffLimit ?? Infinity)) {
       await this.context.writer.patch(job, { spec: { backoffLimit: limit } });
-      if (!this.limited.has(job.metadata.uid)) {
-        this.limited.set(job.metadata.uid, job);
+      if (!this.limited.has(job.metadata.uid!)) {
+        this.limited.set(job.metadata.uid!, job);
         this.narrator.warn(`${displayName(job)} is replaced, and gets no further attempt`);
       }
     }

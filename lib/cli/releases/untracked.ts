@@ -39,5 +39,5 @@ function isFromManifest(object: KubeObject): boolean {
   const { namespace, annotations, managedFields = [], deletionTimestamp } = object.metadata;
   const isOfTool = annotations?.[LAST_APPLIED]
     || managedFields.some(({ manager }: any) => /^(kubectl|helm)$/.test(manager));
-  return namespace && !deletionTimestamp && isOfTool && wasApplied(object) && !isVersioned(object);
+  return !!namespace && !deletionTimestamp && !!isOfTool && wasApplied(object) && !isVersioned(object);
 }

@@ -61,7 +61,7 @@ export function findLocation(objects: KubeObject[], where: string, wanted?: stri
 export function configsIn(objects: KubeObject[]): { object: KubeObject; config: any; name: string; namespace: string }[] {
   return objects.flatMap((object) => {
     const [config, { namespace }] = [configIn(object), object.metadata];
-    return config ? [{ object, config, name: config.name, namespace }] : [];
+    return config ? [{ object, config, name: config.name, namespace: namespace! }] : [];
   });
 }
 

@@ -49,7 +49,7 @@ export function appliedServerSide(object: KubeObject): { applied: KubeObject; fo
 
 function recorded({ metadata }: KubeObject): object | undefined {
   try {
-    return { ...JSON.parse(metadata.annotations[LAST_APPLIED]) };
+    return { ...JSON.parse(metadata.annotations![LAST_APPLIED]) };
   } catch {
     return undefined;
   }

@@ -92,7 +92,7 @@ export function changesStore(workload: KubeObject, { before, after }: Update): b
   if (!isOfMembers(workload) && componentOf(workload) !== 'controller') {
     return false;
   }
-  const members = { ...workload, metadata: { ...workload.metadata, name: workload.metadata.labels['app.kubernetes.io/instance'] } };
+  const members = { ...workload, metadata: { ...workload.metadata, name: workload.metadata.labels!['app.kubernetes.io/instance'] } };
   const [old, next] = [before, after].map((objects) => configOf(members, objects));
   return ['backup', 'restoreFrom'].some((prop) => old[prop] && differences(old[prop].location, next[prop]?.location).length > 0);
 }

@@ -22,7 +22,7 @@ interface Login {
 }
 
 const exec = (members: KubeObject, target: string, ...command: string[]): string =>
-  kubectlIn(members, 'exec', target, '-c', members.metadata.labels['app.kubernetes.io/name'], '--', ...command);
+  kubectlIn(members, 'exec', target, '-c', members.metadata.labels!['app.kubernetes.io/name'], '--', ...command);
 const primaryOf = ({ metadata }: KubeObject): string => `service/${metadata.name}-primary`;
 
 const postgresql: Engine = {
@@ -51,7 +51,7 @@ const ENGINES = new Map<string, Engine>(Object.entries({ postgresql, mysql, rabb
 /** Users that leave the props. The controller locks them, except for the previous owner of a declared database. */
 export function* removedLogins({ type, after }: Change, update: Update): Iterable<Finding> {
   const engine = type === 'StatefulSet' && isOfMembers(after)
-    && ENGINES.get(after.metadata.labels['app.kubernetes.io/name']);
+    && ENGINES.get(after.metadata.labels!['app.kubernetes.io/name']);
   const [old, next] = engine ? [update.before, update.after].map((objects) => controllerConfigOf(after, objects)) : [];
   if (!engine || !old || !next) {
     return;

@@ -10,7 +10,7 @@ export function* memberSettings({ type, before, after }: Change): Iterable<Findi
     return;
   }
   const [old, next] = [before, after].map(({ spec }) => spec.template?.spec ?? {});
-  const product = after.metadata.labels['app.kubernetes.io/name'];
+  const product = after.metadata.labels!['app.kubernetes.io/name'];
   if (product === 'postgresql' && !hasCertificate(old) && hasCertificate(next)) {
     yield finding('tls-changed', after, 'tls is added, so clients without TLS are locked out', {
       severity: 'warning',

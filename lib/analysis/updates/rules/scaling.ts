@@ -72,7 +72,7 @@ function isHibernated({ metadata, spec }: KubeObject): boolean {
 /** Whether it is the controller of a StatefulSet that hibernates or wakes, whose finding covers both. */
 function hibernatesWithMembers(object: KubeObject, { before, after }: Update): boolean {
   return (isController(object) || componentOf(object) === 'pooler') && [before, after].some((objects) => {
-    const members = objects.get(idFor('StatefulSet', namespaceOf(object), object.metadata.labels['app.kubernetes.io/instance']));
+    const members = objects.get(idFor('StatefulSet', namespaceOf(object), object.metadata.labels!['app.kubernetes.io/instance']));
     return members !== undefined && isHibernated(members);
   });
 }
@@ -80,7 +80,7 @@ function hibernatesWithMembers(object: KubeObject, { before, after }: Update): b
 /** All members stop and start together. Only running members can hand their data over to fewer members. */
 function* hibernation({ before, after, status }: Change, update: Update): Iterable<Finding> {
   const [from, to] = [before, after].map((one) =>
-    isHibernated(one) ? Number(one.metadata.annotations[HIBERNATED]) : one.spec.replicas);
+    isHibernated(one) ? Number(one.metadata.annotations![HIBERNATED]) : one.spec.replicas);
   if (!isHibernated(before)) {
     yield finding('pods-stopped', after, 'hibernation stops all members, and keeps their volumes',
       { field, solution: 'stop its clients first, and let a scale-down finish' });

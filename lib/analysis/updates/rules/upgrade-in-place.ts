@@ -39,7 +39,7 @@ export function upgradeInPlace({ before, after }: Change, update: Update): Findi
 /** Returns the major version of an upgrade that is past its point of no return, or 0. */
 function convertedTo(config?: KubeObject): number {
   try {
-    const { phase, major } = JSON.parse(config?.metadata.annotations[RECORD]);
+    const { phase, major } = JSON.parse(config!.metadata.annotations![RECORD]);
     return ['upgraded', 'done'].includes(phase) ? major : 0;
   } catch {
     return 0;
@@ -49,5 +49,5 @@ function convertedTo(config?: KubeObject): number {
 function versionsOf(members: KubeObject): { major: number; from?: number } {
   const variables: any[] = podTemplateOf(members)?.spec.containers?.[0]?.env ?? [];
   const upgrade = variables.find(({ name }) => name === 'MAJOR_UPGRADE');
-  return { major: parseInt(members.metadata.labels['app.kubernetes.io/version']), from: upgrade && parseInt(upgrade.value) };
+  return { major: parseInt(members.metadata.labels!['app.kubernetes.io/version']), from: upgrade && parseInt(upgrade.value) };
 }

@@ -7,7 +7,7 @@ const DATABASES = 16;
 /** Changes of a `KeyValueStore` with Valkey that lose keys, or that a rolling update can't make. */
 export function* valkey({ type, after }: Change, update: Update): Iterable<Finding> {
   const isValkey = type === 'StatefulSet' && componentOf(after) === 'key-value-store'
-    && after.metadata.labels['app.kubernetes.io/name'] === 'valkey';
+    && after.metadata.labels!['app.kubernetes.io/name'] === 'valkey';
   const [old, next] = isValkey ? [update.before, update.after].map((objects) => configOf(after, objects)) : [];
   if (old === undefined || next === undefined) {
     return;

@@ -35,8 +35,8 @@ export function* majorVersions(change: Change, update: Update): Iterable<Finding
 /** The containers with persistent data. The labels of this library name the product and version of any image. */
 function serversOf(workload: KubeObject): { name: string; image: string }[] {
   const [containers, { labels }] = [podTemplateOf(workload)?.spec.containers ?? [], workload.metadata];
-  if (isOfMembers(workload) && claimTemplatesOf(workload).length > 0 && labels['app.kubernetes.io/version']) {
-    return [{ name: containers[0]?.name, image: `${labels['app.kubernetes.io/name']}:${labels['app.kubernetes.io/version']}` }];
+  if (isOfMembers(workload) && claimTemplatesOf(workload).length > 0 && labels!['app.kubernetes.io/version']) {
+    return [{ name: containers[0]?.name, image: `${labels!['app.kubernetes.io/name']}:${labels!['app.kubernetes.io/version']}` }];
   }
   const mounting = [...new Set(dataMounts(workload).map(({ container }) => container))];
   return mounting.length === 0 && claimTemplatesOf(workload).length > 0 ? containers : mounting;

@@ -28,7 +28,7 @@ export class KubectlReads implements Reads {
   }
 
   public list(resources: ApiResource[], { seconds, ...options }: ListOptions): Promise<Answer> {
-    const names = resources.map((one) => [one.kind, groupOf({ ...one, metadata: {} })].filter(Boolean).join('.'));
+    const names = resources.map((one) => [one.kind, groupOf(one)].filter(Boolean).join('.'));
     return this.get([names.join(), ...flagsOf(options), ...options.namespace ? [] : ['--all-namespaces']], { seconds });
   }
 

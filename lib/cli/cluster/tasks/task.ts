@@ -64,7 +64,7 @@ export class Task {
     const uid = await this.createWithPolicies(this.job);
     for (const other of new Set(this.policies.map(({ metadata }) => metadata.namespace))) {
       if (other !== namespace) {
-        await this.createWithPolicies(timerIn(other, this.job)).catch(({ message }) =>
+        await this.createWithPolicies(timerIn(other!, this.job)).catch(({ message }) =>
           this.warn(`warning: the pod may not reach the app's servers in the namespace ${other}: ${message}`));
       }
     }
@@ -111,9 +111,9 @@ export class Task {
   private async createWithPolicies(job: KubeObject): Promise<string> {
     const { namespace } = job.metadata;
     const uid = await this.call(['create', '--filename=-', '--output=jsonpath={.metadata.uid}'], job, namespace);
-    this.namespaces.push(namespace);
+    this.namespaces.push(namespace!);
     const ownerReferences = [{ apiVersion: job.apiVersion, kind: job.kind, name: this.name, uid }];
-    const items = this.policiesIn(namespace).map((one) => ({ ...one, metadata: { ...one.metadata, ownerReferences } }));
+    const items = this.policiesIn(namespace!).map((one) => ({ ...one, metadata: { ...one.metadata, ownerReferences } }));
     await this.call(['create', '--filename=-'], { apiVersion: 'v1', kind: 'List', items }, namespace);
     return uid;
   }

@@ -73,7 +73,7 @@ function memberCalled(pod: string, members: KubeObject, objects: ObjectSet): str
 /** The ID of a session holds on one member only, so a statement for a replica runs in its pod. */
 function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Context {
   const { name, pod, session } = server;
-  const isReplica = pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels.role !== 'primary';
+  const isReplica = pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels?.role !== 'primary';
   return {
     kill: inspector.kill,
     clientAt: (address) => {

@@ -19,7 +19,7 @@ const NAMED_OBJECTS = 5;
 /** The namespace of a run, and the PersistentVolumes that are provisioned for it. */
 export class Sandbox {
   private state: 'untouched' | 'created' | 'borrowed' = 'untouched';
-  private previousVolumes = new Set<string>();
+  private previousVolumes = new Set<string | undefined>();
   private readonly waiting = new Waiting(2000);
 
   /** `objects`: everything that the run creates. */
@@ -156,7 +156,7 @@ export class Sandbox {
 function defaultClass(classes: KubeObject[]): string | undefined {
   return classes.map(({ metadata }) => metadata)
     .filter(({ annotations }) => ['storageclass', 'storageclass.beta'].some((prefix) => annotations?.[`${prefix}.kubernetes.io/is-default-class`] === 'true'))
-    .sort((a, b) => Date.parse(b.creationTimestamp) - Date.parse(a.creationTimestamp))[0]?.name;
+    .sort((a, b) => Date.parse(b.creationTimestamp!) - Date.parse(a.creationTimestamp!))[0]?.name;
 }
 
 function lines(text: string): string[] {

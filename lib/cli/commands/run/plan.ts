@@ -48,7 +48,7 @@ export class Plan {
   /** Returns the objects of a new task, which Kubernetes ends after `seconds`. */
   public objectsFor(process: Process, seconds: number): TaskObjects {
     const { source, objects, namespaceLabels } = this;
-    const { namespace } = source.workload.metadata;
+    const namespace = source.workload.metadata.namespace!;
     const pod = podOfTask(source, process);
     checkVolumes(source, pod.spec, objects);
     const app = labelsOfPods(source.version);

@@ -28,12 +28,12 @@ export class Copy {
     const isPresent = Date.now() - Date.parse(this.time) < 60_000;
     const found = objects.ofType('Pod').find(({ metadata: { labels, annotations, deletionTimestamp }, status }) =>
       labels?.[COPY_OF] === members.metadata.name && !deletionTimestamp && ['Pending', 'Running'].includes(status.phase)
-      && (annotations[COPY_TIME] === this.time || (annotations[TYPED] === this.typed && !isPresent)));
+      && (annotations![COPY_TIME] === this.time || (annotations![TYPED] === this.typed && !isPresent)));
     const { metadata } = found ?? await this.create(members, objects);
-    const remove = kubectlFor(this.session, 'delete', 'job', metadata.labels[TASK_LABEL]);
+    const remove = kubectlFor(this.session, 'delete', 'job', metadata.labels![TASK_LABEL]);
     const summary = await this.awaitServer(metadata.name, found === undefined);
-    this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations[COPY_TIME]}${summary}`);
-    if (metadata.annotations[COPY_TIME] !== this.time) {
+    this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations![COPY_TIME]}${summary}`);
+    if (metadata.annotations![COPY_TIME] !== this.time) {
       this.warn(`it is the copy of your first '${this.typed}'. For a new one, use --at ${this.time}`);
     }
     if (found === undefined) {
@@ -103,7 +103,7 @@ function causeOf(pod: KubeObject | undefined): string | undefined {
 function timeZoneOf(members: KubeObject, objects: ObjectSet): string {
   const { namespace } = members.metadata;
   const sources: any[] = podTemplateOf(members).spec.volumes.flatMap((one: any) => one.projected?.sources ?? one);
-  const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', namespace, configMap?.name)));
+  const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', namespace!, configMap?.name)));
   const settings = files.map((file) => file?.data?.['my.cnf'] ?? '').join('\n');
   return /^default[-_]time[-_]zone *= *["']?([^"'\n]+)/m.exec(settings)?.[1] ?? 'SYSTEM';
 }

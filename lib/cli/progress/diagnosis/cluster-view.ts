@@ -71,8 +71,8 @@ export class ClusterView {
   public readonly live: ObjectSet;
   public readonly missingLogs = new Map<string, LogRequest>();
   public readonly missingNamespaces = new Set<string>();
-  private readonly children: Map<string, KubeObject[]>;
-  private readonly events: Map<string, KubeObject[]>;
+  private readonly children: Map<string | undefined, KubeObject[]>;
+  private readonly events: Map<string | undefined, KubeObject[]>;
   private providers?: Map<string, Provider>;
   private policies?: Network;
 

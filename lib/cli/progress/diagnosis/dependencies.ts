@@ -30,7 +30,7 @@ export function prerequisitesOf(view: ClusterView, workload: KubeObject): Prereq
     && serversOf(view, job).some((server) => servers.includes(server)));
   const controllers = servers.flatMap((server) => view.find('Deployment', `${server.metadata.name}-controller`, server) ?? []);
   const pods = [...servers, ...controllers].flatMap((server) => progressOf(view, server).pods);
-  const changes = policiesOf(view, workload).filter(({ metadata }) => metadata.generation > 1)
+  const changes = policiesOf(view, workload).filter(({ metadata }) => metadata.generation! > 1)
     .flatMap(({ metadata }) => metadata.managedFields ?? []);
   const times = [
     ...pods.map((pod) => conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp),

@@ -22,7 +22,7 @@ export interface Progress {
 
 /** Returns the name of the construct that an object belongs to. Other objects stand for themselves. */
 export function constructName(object: KubeObject): string {
-  return (componentOf(object) && object.metadata.labels['app.kubernetes.io/instance']) ?? object.metadata.name;
+  return (componentOf(object) && object.metadata.labels!['app.kubernetes.io/instance']) ?? object.metadata.name;
 }
 
 /** Whether a Job has failed for good. */
@@ -42,7 +42,7 @@ export function progressOf(view: ClusterView, workload: KubeObject): Progress {
   if (typeOf(workload) === OPERATOR_CLUSTER) {
     return ofOperatorCluster(view, workload);
   }
-  if ((workload.status?.observedGeneration ?? 0) < workload.metadata.generation) {
+  if ((workload.status?.observedGeneration ?? 0) < workload.metadata.generation!) {
     return { pods: [], ready: 0, wanted: workload.spec.replicas ?? 0, pending: 'Kubernetes hasn\'t processed the change yet' };
   }
   return (workload.kind === 'Deployment' ? ofDeployment : workload.kind === 'StatefulSet' ? ofStatefulSet : ofDaemonSet)(view, workload);

@@ -28,7 +28,8 @@ export function runningTasks(live: KubeObject[]): RunningTask[] {
   const jobs = live.filter((job) => job.kind === 'Job' && (isTask(job) || scheduleOf(job) !== undefined)
     && job.spec.parallelism > 0 && isRunningJob(job) && !job.metadata.deletionTimestamp);
   return jobs.map((job): RunningTask => {
-    const [{ name, creationTimestamp: startedAt }, { metadata, spec }] = [job.metadata, podTemplateOf(job)];
+    const [{ name }, startedAt] = [job.metadata, job.metadata.creationTimestamp!];
+    const { metadata, spec } = podTemplateOf(job);
     const [{ command = [], tty }] = spec.containers;
     if (!isTask(job)) {
       return { name, kind: 'scheduled', subject: scheduleOf(job)!, startedAt };

@@ -19,7 +19,7 @@ export class OldFailures {
     const old = objects.ofType('Pod')
       .filter((pod) => this.before.live.get(idOf(pod))?.metadata.uid === pod.metadata.uid);
     const { at, attempts } = this.first
-      ??= { at: now, attempts: new Map(old.map((pod) => [pod.metadata.uid, attemptsOf(pod, objects, true)])) };
+      ??= { at: now, attempts: new Map(old.map((pod) => [pod.metadata.uid!, attemptsOf(pod, objects, true)])) };
     const isOld = (construct: ConstructStatus, { cause, object = '' }: Diagnosis): boolean => {
       const pod = objects.get(idFor('Pod', construct.namespace, object.replace(/^Pod /, '')));
       const hasBackOff = WITH_BACK_OFF.test(cause)
@@ -27,7 +27,7 @@ export class OldFailures {
       if (cause === 'job-failed' || now - at > RETRY_SECONDS[hasBackOff ? 'backOff' : 'other'] * 1000) {
         return false;
       }
-      return pod ? attemptsOf(pod, objects) <= (attempts.get(pod.metadata.uid) ?? -1)
+      return pod ? attemptsOf(pod, objects) <= (attempts.get(pod.metadata.uid!) ?? -1)
         : this.hadFailed(construct, cause);
     };
     const constructs = status.constructs.map((construct): ConstructStatus => {

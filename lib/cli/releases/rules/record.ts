@@ -47,7 +47,7 @@ export interface SourceChart extends ChartOrigin {
 
 /** Returns the application that this library has rendered an object for. It defaults to the id of the chart. */
 export function applicationOf(object: KubeObject): string | undefined {
-  return componentOf(object) && object.metadata.labels['app.kubernetes.io/part-of'];
+  return componentOf(object) && object.metadata.labels!['app.kubernetes.io/part-of'];
 }
 
 /** Returns the entries of the objects that a chart had in its last deploy. */

@@ -41,8 +41,8 @@ const writesOf = ({ metadata }: KubeObject): Write[] => metadata.managedFields ?
 function recordedIn(secret: KubeObject): Map<string, string> {
   const latest = writesOf(secret).find(({ manager }) => manager === SECRETS_MANAGER)?.time;
   try {
-    const times: [string, string][] = JSON.parse(secret.metadata.annotations[KEY_CHANGES]).times;
-    return new Map(times.map(([key, time]) => [key, time || (latest ?? secret.metadata.creationTimestamp)]));
+    const times: [string, string][] = JSON.parse(secret.metadata.annotations![KEY_CHANGES]).times;
+    return new Map(times.map(([key, time]) => [key, time || (latest ?? secret.metadata.creationTimestamp!)]));
   } catch {
     return new Map();
   }

@@ -46,7 +46,7 @@ export function serversAround({ view, workload, pod }: ContainerContext): Server
   const own = view.list('StatefulSet', pod).filter(isOfMembers).map((set: KubeObject): Server => {
     const declared = controllerConfigOf(set, view.live);
     const logins = (declared?.databases ?? []).flatMap((one: any) => [{ ...one, name: one.owner }, ...one.users ?? []]);
-    const type = String(set.metadata.labels['app.kubernetes.io/name']).replace('valkey', 'redis');
+    const type = String(set.metadata.labels!['app.kubernetes.io/name']).replace('valkey', 'redis');
     return { name: constructName(set), type, isConnected: reached.includes(set), entries: {}, declared, logins };
   });
   const volumes: any[] = (pod.spec.volumes ?? []).filter(({ name }: any) => name.startsWith('binding-'));

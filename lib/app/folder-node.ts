@@ -90,7 +90,8 @@ export class FolderNode {
     const found = folders.find(({ _users }) => _users.length === users.size);
     if (found === undefined) {
       rejectNow(scope, `volumes: it shares the folders ${folders.map(({ name }) => name).join(' and ')} with different `
-        + 'workloads, which can start on different nodes: mount one of these folders in all of them, or make one shared');
+        + 'workloads, which can start on different nodes: mount one of these folders in all of them, '
+        + 'or make one shared');
     }
     return found ?? folders[0];
   }

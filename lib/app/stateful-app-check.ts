@@ -1,5 +1,8 @@
 import type { Construct } from 'constructs';
-import { BACKUP_EXAMPLE, RESERVED_FOR_SNAPSHOT_JOBS, ResolvedVolumeBackup, resolveVolumeBackup, totalOf, warnDuringRestore, withBackupDefaults } from '../backup';
+import {
+  BACKUP_EXAMPLE, RESERVED_FOR_SNAPSHOT_JOBS, ResolvedVolumeBackup, resolveVolumeBackup, totalOf, warnDuringRestore,
+  withBackupDefaults,
+} from '../backup';
 import { Attempt, Check, attempt, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
 import { AccessMode, capacityOf, checkSnapshotSource, warnOfMissingBackup } from '../pod/storage';

@@ -52,12 +52,14 @@ export class FolderBackup extends Construct {
       return;
     }
     const { snapshots, bucket, metrics: ofBackup } = resolved;
-    check.that(snapshots?.drill === undefined || snapshots.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
+    check.that(snapshots?.drill === undefined || snapshots.drill.image !== undefined,
+      'backup.drill.image is missing, and a folder has no image: name the one that has the command');
     const metrics = dataMetrics(this, ofBackup);
     warnOfMissingMetrics(this, metrics, 'in backup');
     const users = (): ApiObject[] => folder._users.flatMap((user) => MOUNTING_OBJECT.get(user) ?? []);
     this.job = bucket
-      ? new ResticVolumes(this, 'Backup', { name, backup: bucket, metrics, users, groups: [[name]], selector: folder._label, isShared: folder.shared }).cronJob
+      ? new ResticVolumes(this, 'Backup', { name, backup: bucket, metrics, users, groups: [[name]],
+        selector: folder._label, isShared: folder.shared }).cronJob
       : new SnapshotJob(this, 'Backup', { name, backup: snapshots!, app: { metrics }, groups: [{ [name]: '' }] }).cronJob;
     this.node.defaultChild = this.job;
     folder._backup = { scope: this, restores: bucket !== undefined };

@@ -31,7 +31,8 @@ require('http').createServer(({ url }, response) => {
 const PODS = '/api/v1/namespaces/shop/pods?';
 const SECRET = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'keys' } };
 const listOf = (...names: string[]) => [200, { items: names.map((name) => ({ metadata: { name } })) }];
-const refusal = (plural: string) => [403, { kind: 'Status', reason: 'Forbidden', message: `${plural} is forbidden: no` }];
+const refusal = (plural: string) => [403,
+  { kind: 'Status', reason: 'Forbidden', message: `${plural} is forbidden: no` }];
 const resource = (kind: string, scope = 'Namespaced') =>
   ({ resource: `${kind.toLowerCase()}s`, scope, responseKind: { kind } });
 
@@ -77,12 +78,14 @@ describe('the proxy', () => {
 
     process.kill(proxyIn(folder).pid, 'SIGINT');
 
-    expect(await Promise.all([1, 2].map(() => cluster.list(['Pod'], 'shop')))).toMatchObject([{ length: 1 }, { length: 1 }]);
+    expect(await Promise.all([1, 2].map(() => cluster.list(['Pod'], 'shop'))))
+      .toMatchObject([{ length: 1 }, { length: 1 }]);
   });
 
   test('ends with a command that is killed, and leaves no socket', async () => {
     const folder = standIn({});
-    const program = `const { ApiProxy } = require(${JSON.stringify(join(__dirname, '../../lib/cli/cluster/api/proxy.ts'))});
+    const source = join(__dirname, '../../lib/cli/cluster/api/proxy.ts');
+    const program = `const { ApiProxy } = require(${JSON.stringify(source)});
       new ApiProxy({ command: [process.argv[1]], env: process.env, onMessage() {} }).isServing().then(console.log);
       setInterval(() => {}, 1000);`;
     const command = spawn(process.execPath, ['-r', 'ts-node/register', '-e', program, join(folder, 'kubectl')]);
@@ -106,7 +109,8 @@ describe('the proxy', () => {
 describe('a read through the proxy', () => {
   test('has the kind of each item, and lists pods after their owners', async () => {
     const deployments = '/apis/apps/v1/namespaces/shop/deployments?labelSelector=a%3Db';
-    const { cluster, requests } = await aCluster({ [`${PODS}labelSelector=a%3Db`]: [listOf('a')], [deployments]: [listOf('b')] });
+    const { cluster, requests } = await aCluster({ [`${PODS}labelSelector=a%3Db`]: [listOf('a')],
+      [deployments]: [listOf('b')] });
 
     expect(await cluster.list(['Pod', 'Job.batch', 'Deployment.apps'], 'shop', 'a=b')).toEqual([
       { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } },
@@ -125,16 +129,20 @@ describe('a read through the proxy', () => {
       '/apis': [[200, { items: [{ metadata: { name: 'acme.io' }, versions }, { metadata: { name: 'down.io' } }] }]],
     });
 
-    await (await ClusterReader.open(kubectl)).list(['Pod', 'Widget.acme.io', 'Gadget.acme.io', 'Other.acme.io'], 'shop');
+    await (await ClusterReader.open(kubectl))
+      .list(['Pod', 'Widget.acme.io', 'Gadget.acme.io', 'Other.acme.io'], 'shop');
 
-    expect(requests().slice(2).sort()).toEqual([PODS, '/apis/acme.io/v1/gadgets?', '/apis/acme.io/v2/namespaces/shop/widgets?']);
+    expect(requests().slice(2).sort())
+      .toEqual([PODS, '/apis/acme.io/v1/gadgets?', '/apis/acme.io/v2/namespaces/shop/widgets?']);
   });
 
   test('tells a missing object from a refusal', async () => {
-    const { cluster } = await aCluster({ '/api/v1/namespaces/other/secrets/keys': [refusal('secrets')], [PODS]: [refusal('pods')] });
+    const { cluster } = await aCluster({ '/api/v1/namespaces/other/secrets/keys': [refusal('secrets')],
+      [PODS]: [refusal('pods')] });
 
     expect(await cluster.find([SECRET], 'shop')).toEqual([]);
-    await expect(cluster.find([SECRET], 'other')).rejects.toThrow('Error from server (Forbidden): secrets is forbidden');
+    await expect(cluster.find([SECRET], 'other'))
+      .rejects.toThrow('Error from server (Forbidden): secrets is forbidden');
     const { refusals } = await cluster.listPermitted(['Pod', 'Secret'], { namespace: 'shop' });
     expect(refusals.map((one) => cluster.resourceRefusedBy(one))).toEqual(['Pod']);
   });
@@ -160,7 +168,8 @@ describe('a read through the proxy', () => {
   });
 
   test('returns a log, or why it is missing', async () => {
-    const { cluster } = await aCluster({ '/api/v1/namespaces/shop/pods/a/log?container=web&tailLines=2': [[200, 'ä\nb\n']] });
+    const { cluster } = await aCluster({ '/api/v1/namespaces/shop/pods/a/log?container=web&tailLines=2': [[200,
+      'ä\nb\n']] });
 
     expect(await cluster.log('shop', 'a', { container: 'web', tailLines: 2, sinceTime: undefined })).toBe('ä\nb\n');
     await expect(cluster.log('shop', 'b', { container: 'web' })).rejects.toThrow('(NotFound): it is gone');

@@ -1,6 +1,7 @@
 import { spawnSync } from 'child_process';
-import { existsSync, readdirSync, symlinkSync } from 'fs';
+import { existsSync, readdirSync, rmSync, symlinkSync } from 'fs';
 import { join } from 'path';
+import { buildSync } from 'esbuild';
 import { testIfFull } from '../sweep';
 import { folderWith, invoke } from './invoke';
 
@@ -12,13 +13,20 @@ PatternDefaults.of(app).set({ labels: { team: 'a' } });
 const chart = new Chart(app, 'shop');
 `;
 
+/** As deep in the package as the built command. ts-node would change the stacks and the imports of the program. */
+const COMMAND = join(ROOT, 'dist', 'synth-test', 'cli', 'main.js');
+beforeAll(() => buildSync({
+  entryPoints: [join(ROOT, 'lib/cli/main.ts')], outfile: COMMAND, bundle: true, platform: 'node', packages: 'external',
+}));
+afterAll(() => rmSync(join(ROOT, 'dist', 'synth-test'), { recursive: true }));
+
 /** Runs the command in a process of its own, because it loads the program with the hooks of Node. */
 function synth(files: { [path: string]: string }, env = {}, ...args: string[]) {
   const folder = folderWith({ 'dist/old.yaml': '', ...files });
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const command = ['-r', 'ts-node/register', `${ROOT}/lib/cli/main.ts`, 'synth', ...args];
+  const command = [COMMAND, 'synth', ...args];
   const { status, stderr } = spawnSync(process.execPath, command,
-    { cwd: folder, encoding: 'utf8', env: { ...process.env, ...env, TS_NODE_PROJECT: `${ROOT}/tsconfig.json` } });
+    { cwd: folder, encoding: 'utf8', env: { ...process.env, ...env } });
   const dist = join(folder, 'dist');
   return { status, lines: stderr.split('\n').slice(0, -1), files: existsSync(dist) ? readdirSync(dist) : [] };
 }
@@ -89,11 +97,14 @@ describe('synth', () => {
   testIfFull('runs a module with Node.js alone, and reports its mistakes at their lines', () => {
     const files = {
       'package.json': '{ "type": "module" }',
-      'main.ts': 'import { type A, a } from \'./a.ts\';\nconsole.error(await a satisfies A);\nthrow new Error("mistake");',
+      'main.ts': `import { type A, a } from './a.ts';
+        console.error(await a satisfies A);
+        throw new Error('mistake');`,
       'a.ts': 'export type A = string;\nexport const a: A = typeof require;',
     };
 
-    expect(synth(files)).toMatchObject({ status: 1, lines: ['undefined', 'main.ts:3: error: mistake', expect.anything()] });
+    expect(synth(files)).toMatchObject({ status: 1,
+      lines: ['undefined', 'main.ts:3: error: mistake', expect.anything()] });
   });
 
   testIfFull('runs what Node.js can\'t, in a project that has esbuild', () => {

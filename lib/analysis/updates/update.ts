@@ -94,7 +94,8 @@ export function updateOf(previous: KubeObject[], manifests: KubeObject[], option
 /** Whether a manifest is that of a hook that is deleted when it has run. */
 function isDeletedHook(object: KubeObject): boolean {
   const { annotations } = object.metadata;
-  return !isLive(object) && /succeeded/i.test(annotations?.['argocd.argoproj.io/hook-delete-policy'] ?? annotations?.['helm.sh/hook-delete-policy'] ?? '');
+  return !isLive(object) && /succeeded/i.test(annotations?.['argocd.argoproj.io/hook-delete-policy']
+    ?? annotations?.['helm.sh/hook-delete-policy'] ?? '');
 }
 
 /** By default, a hook is deleted before it is created again. Helm also deletes an object that leaves the release to become a hook. */

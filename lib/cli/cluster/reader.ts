@@ -46,7 +46,7 @@ export class ClusterReader {
     this.resources = new Map(known.map((resource) => [resourceOf(resource), resource]));
   }
 
-  /** Returns the resource whose list the API server has refused. Its message has a plural such as `deployments.apps`. */
+  /** Returns the resource of a refused list, whose message has a plural such as `deployments.apps`. */
   public resourceRefusedBy(refusal: string): string {
     const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(refusal) ?? [];
     const found = this.known.find((one) => resourceOf({ ...one, kind: one.plural }) === plural);
@@ -86,7 +86,8 @@ export class ClusterReader {
   /** Like `find`, as far as the user's rights go. */
   public async findPermitted(objects: KubeObject[], namespace = ''): Promise<Answer> {
     const known = await this.withAll(objects.map(resourceOf));
-    const references = objects.filter((object) => object.metadata.name && known.has(resourceOf(object))).map((object) => ({
+    const references = objects.filter((object) => object.metadata.name && known.has(resourceOf(object)))
+      .map((object) => ({
       resource: { ...known.get(resourceOf(object))!, apiVersion: object.apiVersion },
       name: object.metadata.name,
       namespace: object.metadata.namespace || namespace,
@@ -101,7 +102,9 @@ export class ClusterReader {
   }
 
   /** Returns the log of a container as it is written, without a time limit. */
-  public logStream(namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal): AsyncIterable<Buffer> {
+  public logStream(
+    namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal,
+  ): AsyncIterable<Buffer> {
     return this.reads.log(namespace, pod, options, signal);
   }
 

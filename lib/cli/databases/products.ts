@@ -32,7 +32,8 @@ export const LEDGER = 'prove_ledger';
 
 /** A patched sidecar may have a file of the same name. */
 const isValkeyConfig = (text?: string) => text?.includes('"systemSecret"');
-const labelled = async (pods: KubeObject[]) => pods.filter(({ metadata }) => metadata.labels!.role === 'primary').map(({ metadata }) => metadata.name);
+const labelled = async (pods: KubeObject[]) => pods.filter(({ metadata }) => metadata.labels!.role === 'primary')
+  .map(({ metadata }) => metadata.name);
 
 export const PRODUCTS: Product[] = [
   { name: 'postgresql', service: 'primary', server: 'postgres', agents: ['patroni'], isolate: isolatePostgresql, primaries: labelled },

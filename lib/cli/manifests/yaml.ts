@@ -67,7 +67,7 @@ function parsed(given: string, firstLine: number): Omit<RawDocument, 'line'>[] {
     .map((value) => ({ value, length: source.length, itemLines }));
 }
 
-/** Unlike the standard, kubectl lets people close a bracket below its key. Such a line is indented, which is harmless. */
+/** Unlike the standard, kubectl lets people close a bracket below its key. More indentation changes no value. */
 function eventsOf(given: string): { source: string; events: Event[] } {
   for (let [source, read] = [given, 0]; ; read += source.length) {
     try {

@@ -9,7 +9,8 @@ const MAX_NAMES = 3;
 /** Returns a table with a line for each construct, and then the evidence and the solutions. With `isBrief`, the table doesn't repeat them. */
 export function reportOf({ constructs, notChecked }: Status, now: number, isBrief = false, memory = new Map<string, string>()): string[] {
   const rows = constructs.map((one) => isBrief && one.diagnoses.length > 0 && hasDetails(one.diagnoses[0]) ? { ...one, diagnoses: [] } : one);
-  const tables = [...Map.groupBy(rows, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now, memory));
+  const tables = [...Map.groupBy(rows, ({ namespace }) => namespace)].map(([namespace, own]) =>
+    tableOf(namespace, own, now, memory));
   const details = constructs.flatMap((construct) => construct.diagnoses.filter(hasDetails).map((diagnosis) => detailsOf(construct, diagnosis)));
   const unchecked = notChecked.length > 0 ? [[forTerminal(`not checked: ${listOf(notChecked)}`)]] : [];
   return [...tables, ...details, ...unchecked].flatMap((block) => [...block, '']);

@@ -8,11 +8,6 @@ import { imagesIn } from './images';
 import { shortCommit, undoneIn } from './past-deploys';
 import type { ReleaseInput } from './context';
 
-/** The values of `--allow` beside the rules of `diff`. */
-export const RELEASE_HARMS = [
-  'older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace', 'other-secret-values',
-];
-
 /** Returns the harms of files that go to another place than the user may think. */
 export function misplaced(manifests: Manifests[], namespace: string | undefined): Harm[] {
   const stages = stagesIn(manifests);

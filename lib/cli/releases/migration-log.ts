@@ -43,7 +43,8 @@ export class MigrationLog {
     const [{ name, uid }, container] = [pod.metadata, mainContainerOf(pod)!.name];
     const isOver = statusesOf(pod).some((status) => status.name === container && status.state?.terminated);
     const last = this.positions.get(uid) ?? { lines: 0 };
-    const output = await this.cluster.log(namespaceOf(pod), name, { container, timestamps: true, sinceTime: last.second });
+    const output = await this.cluster.log(namespaceOf(pod), name,
+      { container, timestamps: true, sinceTime: last.second });
     // the last line of a running command may be incomplete
     const stamped = output.split('\n').slice(0, isOver ? undefined : -1).flatMap((line) => {
       const [, time, , zone, text] = STAMPED.exec(line) ?? [];

@@ -1,6 +1,10 @@
 import { allowanceProblem } from '../../analysis/updates';
 import { Command, InputError, Invocation, secondsOf } from '../terminal';
-import { RELEASE_HARMS } from './harms';
+
+/** The values of `--allow` beside the rules of `diff`. */
+export const RELEASE_HARMS = [
+  'older-checkout', 'rolled-back-version', 'several-stages', 'other-namespace', 'other-secret-values',
+];
 
 /** The options of `deploy` and `rollback`. */
 export const RELEASE_OPTIONS: Command['options'] = {

@@ -39,8 +39,10 @@ export function planOf(inventory: Inventory, options: ReleaseOptions, ofSource: 
   const removed = [...leftovers.prune, ...leftovers.keep.keys()].filter((object) => !isVersioned(object) && !accepted.has(idOf(object)));
   const untracked = untrackedIn(inventory);
   // the other untracked remain, and continue to serve
-  removed.push(...untracked.replaced, ...untracked.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
-  untracked.unreported.forEach((object) => leftovers.keep.set(object, 'no record proves that this source has applied it'));
+  removed.push(...untracked.replaced,
+    ...untracked.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
+  untracked.unreported.forEach((object) =>
+    leftovers.keep.set(object, 'no record proves that this source has applied it'));
   const previous = new Set([...manifests.flatMap((object) => live.get(idOf(object)) ?? []), ...removed]);
   const others = live.all.filter((object) => !previous.has(object) && !TRANSIENT.includes(object.kind) && isContext(object));
   const { findings, objects } = analyzeUpdate([...previous], manifests, { serverSide, others });
@@ -55,16 +57,20 @@ export function planOf(inventory: Inventory, options: ReleaseOptions, ofSource: 
     .filter(({ rule, severity, object }) => !(OF_PRUNING.includes(rule) && severity === 'warning' && removed.includes(live.get(idOf(object))!)))
     .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
-  return { ...leftovers, untracked, isFirst, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+  return { ...leftovers, untracked, isFirst, findings: acknowledge(relevant, options.allow),
+    objects: objects.filter(({ action }) => action !== 'removed') };
 }
 
 /** Returns the manifests for which a client-side apply would send nothing. Each would cost a request, also in a dry run. */
-export function unchangedOf({ objects }: Plan, { manifests, live }: Inventory, options: ReleaseOptions): Set<KubeObject> {
+export function unchangedOf(
+  { objects }: Plan, { manifests, live }: Inventory, options: ReleaseOptions,
+): Set<KubeObject> {
   const changed = new Set(objects.map(({ object }) => idOf(object)));
   const asApplied = (object: KubeObject): object => ({ ...object, metadata: { annotations: {}, ...object.metadata } });
   return new Set(manifests.filter((manifest) => {
     const found = live.get(idOf(manifest));
-    return !options.serverSide && !changed.has(idOf(manifest)) && manifest.kind !== 'Secret' && found?.metadata.annotations?.[LAST_APPLIED]
+    return !options.serverSide && !changed.has(idOf(manifest)) && manifest.kind !== 'Secret'
+      && found?.metadata.annotations?.[LAST_APPLIED]
       && differences(asApplied(lastApplied(found)), asApplied(manifest)).length === 0;
   }));
 }

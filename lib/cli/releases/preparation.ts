@@ -32,7 +32,8 @@ export class Preparation {
   private recovery?: Promise<boolean>;
 
   constructor(
-    private readonly context: ReleaseContext, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
+    private readonly context: ReleaseContext, private readonly invocation: Invocation,
+    private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {}
 
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
@@ -92,17 +93,20 @@ export class Preparation {
       return ExitCode.FAILED;
     }
     const owners = new Owners(before);
-    const takesOver = this.context.options.takeOver && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
+    const takesOver = this.context.options.takeOver
+      && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
     const left = new ObjectSet([...plan.keep.keys(), ...reportedIn(before)]);
     const isRecorded = (): boolean => this.context.charts.every((chart, i) =>
       chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
       && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
     const isRunning = status.state === 'done' && replacedMigrations(before).jobs.length === 0
       && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
-    if (plan.objects.length + plan.prune.length + plan.untracked.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
+    if (plan.objects.length + plan.prune.length + plan.untracked.unreported.length > 0 || !isRunning || takesOver
+      || !isRecorded()) {
       return undefined;
     }
-    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.context, live), 'Up to date.'].join('\n'));
+    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.context, live),
+      'Up to date.'].join('\n'));
     return ExitCode.OK;
   }
 
@@ -112,7 +116,8 @@ export class Preparation {
     const namespaces = await this.missingNamespaces(before);
     namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
     const [deploy, checked] = await Promise.all([
-      options.dryRun ? undefined : deployOf(this.context), this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
+      options.dryRun ? undefined : deployOf(this.context),
+      this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
     ]);
     let predicted = checked;
     if (options.dryRun) {
@@ -140,7 +145,8 @@ export class Preparation {
 
   /** A namespace with objects exists, which a user may not be allowed to check. */
   private async missingNamespaces({ manifests, live }: LiveState): Promise<KubeObject[]> {
-    const empty = this.context.namespacesOf(manifests).filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
+    const empty = this.context.namespacesOf(manifests)
+      .filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
       .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
     const existing = new ObjectSet(await this.context.cluster.find(empty));
     return empty.filter((namespace) => !existing.get(idOf(namespace)));
@@ -155,7 +161,8 @@ export class Preparation {
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
     const changed = manifests.filter((manifest) => plan.objects.some(({ action, object }) => action === 'changed' && idOf(object) === idOf(manifest)));
     const adviceFor = ({ message }: Error): string => /Apply failed with \d+ conflict/.test(message) ? ': take these fields with --force-conflicts' : '';
-    return this.context.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed, plan.prune, live)
+    return this.context.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed,
+      plan.prune, live)
       .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
   }
 

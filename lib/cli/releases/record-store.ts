@@ -93,7 +93,8 @@ export class RecordStore {
 
   private async write(namespace: string, isLocked: boolean): Promise<void> {
     const resourceVersion = this.secrets.get(namespace)?.metadata.resourceVersion;
-    const annotations: KubeObject['metadata']['annotations'] = isLocked ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
+    const annotations: KubeObject['metadata']['annotations'] = isLocked
+      ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
     const charts = encoded(this.records.filter((record) => record.namespace === namespace && record.entries.length > 0));
     const history = this.deploy ? withDeploy(this.historyOf(namespace), this.deploy) : this.historyOf(namespace);
     const data = { charts, history: encodedHistory(history) };

@@ -17,7 +17,8 @@ export class Replacement {
   private readonly limited = new Map<string, KubeObject>();
 
   public constructor(
-    private readonly context: ReleaseContext, private readonly narrator: Narrator, private readonly log: MigrationLog | undefined,
+    private readonly context: ReleaseContext, private readonly narrator: Narrator,
+    private readonly log: MigrationLog | undefined,
     private readonly signal: AbortSignal,
   ) {}
 

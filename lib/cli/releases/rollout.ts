@@ -38,7 +38,8 @@ export class Rollout {
   private readonly log?: MigrationLog;
 
   constructor(
-    private readonly context: ReleaseContext, private readonly approved: Approved, private readonly invocation: Invocation,
+    private readonly context: ReleaseContext, private readonly approved: Approved,
+    private readonly invocation: Invocation,
     private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {
     this.log = context.options.withLogs ? new MigrationLog(context.cluster, narrator, approved.before.live) : undefined;
@@ -58,7 +59,8 @@ export class Rollout {
     const [{ print }, { store, options }] = [this.invocation, this.context];
     const state = await this.rollOut();
     if (state === 'done') {
-      const live = await this.settle(this.context.charts, this.approved.plan.prune, this.approved.plan.untracked.unreported);
+      const live = await this.settle(this.context.charts, this.approved.plan.prune,
+        this.approved.plan.untracked.unreported);
       store.conclude('deployed');
       print([...await secretNotice(this.context, live), 'Deployed.'].join('\n'));
       return ExitCode.OK;
@@ -216,7 +218,9 @@ export class Rollout {
   }
 
   /** `before`: the cluster just before the apply of the objects. `isEnough` ends the wait before all of them are done. */
-  private async wait(objects: KubeObject[], before: LiveState, probes?: ProbeWatch, isEnough?: (snapshot: Snapshot) => boolean): Promise<Reading> {
+  private async wait(
+    objects: KubeObject[], before: LiveState, probes?: ProbeWatch, isEnough?: (snapshot: Snapshot) => boolean,
+  ): Promise<Reading> {
     const reader = await this.withRetries(() => this.context.readerOf(objects, this.rewritten));
     const oldFailures = new OldFailures(before);
     const applied = objects.flatMap((object) => this.applied.get(idOf(object)) ?? []);

@@ -7,7 +7,9 @@ import type { ReleaseContext } from './context';
 const nameOf = ({ metadata }: KubeObject): string => metadata.name;
 
 /** Returns the lines that name the pods which are older than a Secret outside of the manifests, and their restart. */
-export async function secretNotice({ manifests, cluster, kubectl }: ReleaseContext, live: ObjectSet): Promise<string[]> {
+export async function secretNotice(
+  { manifests, cluster, kubectl }: ReleaseContext, live: ObjectSet,
+): Promise<string[]> {
   const bySecret = [...Map.groupBy(secretUses(manifests, live), ({ secret }) => idOf(secret)).values()];
   const named = bySecret.map(([{ secret }]) => secret);
   const found = await cluster.findPermitted(named).then(({ objects }) => objects)

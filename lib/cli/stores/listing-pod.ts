@@ -57,7 +57,8 @@ export function listingObjects(
     apiVersion: 'v1',
     kind: 'Pod',
     // a store in the cluster admits the labels of backup Jobs, and no Service or StatefulSet selects them
-    metadata: { name, labels: { ...withoutFolders(metadata.labels), 'app.kubernetes.io/component': 'backup', ...labels }, annotations: metadata.annotations },
+    metadata: { name, labels: { ...withoutFolders(metadata.labels), 'app.kubernetes.io/component': 'backup',
+      ...labels }, annotations: metadata.annotations },
     spec: {
       ...Object.fromEntries(POD_FIELDS.map((field) => [field, lister.pod[field]])),
       affinity: lister.pod.affinity?.nodeAffinity && { nodeAffinity: lister.pod.affinity.nodeAffinity },

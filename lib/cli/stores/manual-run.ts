@@ -16,10 +16,12 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
   const first = cronJobOf(task, objects, session.namespace, invocation);
   // the members of a StatefulApp have one each
   const others = objects.filter((one) => one.kind === 'CronJob' && componentOf(one) === task
-    && constructName(one) === constructName(first) && /^-\d+$/.test(one.metadata.name.slice(first.metadata.name.length)));
+    && constructName(one) === constructName(first)
+      && /^-\d+$/.test(one.metadata.name.slice(first.metadata.name.length)));
   let worst = ExitCode.OK;
   for (const cronJob of [first, ...others]) {
-    const subject = others.length === 0 ? constructName(first) : `${constructName(first)}-${cronJob.metadata.name.slice(first.metadata.name.length + 1) || 0}`;
+    const subject = others.length === 0 ? constructName(first)
+      : `${constructName(first)}-${cronJob.metadata.name.slice(first.metadata.name.length + 1) || 0}`;
     worst = Math.max(worst, await runJobOf(cronJob, session, seconds, invocation, subject));
   }
   return worst;
@@ -27,7 +29,8 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
 
 /** Starts a Job from the CronJob of a backup or a drill, and ends with its log and its result. */
 export async function runJobOf(
-  cronJob: KubeObject, { kubectl, cluster, namespace }: Session, seconds: number, invocation: Invocation, subject = constructName(cronJob),
+  cronJob: KubeObject, { kubectl, cluster, namespace }: Session, seconds: number, invocation: Invocation,
+  subject = constructName(cronJob),
 ): Promise<ExitCode> {
   const [{ options, print, warn }, task] = [invocation, componentOf(cronJob)!];
   const call = async (...args: string[]): Promise<string> => (await kubectl.run([...args, `--namespace=${namespace}`])).trimEnd();

@@ -17,7 +17,8 @@ export function derivedKeysOf(scope: Construct, secret: string): DerivedKeys | u
 
 /** Puts them into the template of an ExternalSecret. @see https://external-secrets.io/latest/guides/templating/ */
 export function acceptDerivedKeys(object: ApiObject): void {
-  const keys = KEYS.ensure(object.node.root, () => new Map()).getOrInsertComputed(idOf(object, object.name), () => new Map());
+  const keys = KEYS.ensure(object.node.root, () => new Map())
+    .getOrInsertComputed(idOf(object, object.name), () => new Map());
   changeLate(object, ({ spec: { target } }) => {
     if (keys.size > 0) {
       const data = { ...Object.fromEntries(keys), ...target.template?.data };

@@ -74,7 +74,8 @@ describe('dump', () => {
     const folder = folderWith({ 'old.sql': 'old' });
 
     for (const name of ['old.sql', 'new.sql']) {
-      await expect(stream(serverWith(EXEC), 'shop', ['sh', '-c', 'echo part; exit 1'], join(folder, name), () => {})).rejects
+      await expect(stream(serverWith(EXEC), 'shop', ['sh', '-c', 'echo part; exit 1'], join(folder, name), () => {}))
+        .rejects
         .toThrow('incomplete');
     }
 

@@ -59,7 +59,8 @@ describe('nothing changes', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const option = await kubeconfig(({ clusters }) => clusters[0].cluster.server = `https://127.0.0.1:${(server.address() as AddressInfo).port}`);
 
-    await project.synth(changed).expect(['deploy', option], 2, /using the context.*\nerror: the cluster can't be read: .*TLS/).finally(() => server.close());
+    await project.synth(changed).expect(['deploy', option], 2,
+      /using the context.*\nerror: the cluster can't be read: .*TLS/).finally(() => server.close());
   });
 });
 

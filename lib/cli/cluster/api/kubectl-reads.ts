@@ -39,7 +39,9 @@ export class KubectlReads implements Reads {
     return this.get(['--filename=-', '--ignore-not-found'], { input });
   }
 
-  public async* log(namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal): AsyncIterable<Buffer> {
+  public async* log(
+    namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal,
+  ): AsyncIterable<Buffer> {
     const args = ['logs', pod, ...flagsOf({ namespace, ...options })];
     if (!options.follow) {
       yield Buffer.from(await this.kubectl.run(args, { signal }));
@@ -56,7 +58,8 @@ export class KubectlReads implements Reads {
 
   private async get(args: string[], { input, seconds = WITH_LOGIN.seconds }: RunOptions): Promise<Answer> {
     const options = { ...WITH_LOGIN, input, seconds, mayPrompt: input === undefined };
-    const { stdout, errors } = await this.kubectl.attempt(['get', ...args, '--output=json', '--show-managed-fields'], options);
+    const { stdout, errors } = await this.kubectl.attempt(['get', ...args, '--output=json', '--show-managed-fields'],
+      options);
     const fatal = errors.find((line) => !line.includes('(Forbidden)'));
     if (fatal !== undefined) {
       throw new RequestError(`kubectl get failed: ${fatal}`);

@@ -37,7 +37,8 @@ export class ProxyReads implements Reads {
   public async resources(): Promise<ApiResource[]> {
     const responses = await Promise.all(['/api', '/apis'].map((path) => this.get(path, { accept: DISCOVERY })));
     const groups: ApiGroup[] = responses.flatMap((response) => JSON.parse(bodyOf(response)).items);
-    const all = groups.flatMap(({ metadata: { name }, versions = [] }) => versions.flatMap(({ version, resources = [] }) =>
+    const all = groups.flatMap(({ metadata: { name }, versions = [] }) =>
+      versions.flatMap(({ version, resources = [] }) =>
       resources.filter(({ responseKind }) => responseKind?.kind).map(({ resource, scope, responseKind }) => ({
         apiVersion: name ? `${name}/${version}` : version,
         kind: responseKind!.kind,
@@ -66,7 +67,9 @@ export class ProxyReads implements Reads {
     return answerOf(responses, (object) => [object]);
   }
 
-  public async* log(namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal): AsyncIterable<Buffer> {
+  public async* log(
+    namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal,
+  ): AsyncIterable<Buffer> {
     const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${pod}/log${queryOf(options)}`;
     try {
       const response = await this.proxy.get(path, { signal, isStream: true }, async (one) => one);
@@ -111,7 +114,8 @@ function answerOf(responses: Response[], objectsIn: (body: KubeObject, index: nu
     code === NOT_FOUND && (statusIn(body) !== undefined || body.startsWith('404 page not found'));
   const isRefusal = ({ code, body }: Response): boolean => code === FORBIDDEN && statusIn(body) !== undefined;
   return {
-    objects: responses.flatMap((one, i) => isMissing(one) || isRefusal(one) ? [] : objectsIn(JSON.parse(bodyOf(one)), i)),
+    objects: responses.flatMap((one, i) => isMissing(one) || isRefusal(one)
+      ? [] : objectsIn(JSON.parse(bodyOf(one)), i)),
     refusals: responses.filter(isRefusal).map(messageOf),
   };
 }
@@ -130,7 +134,8 @@ function statusIn(body: string): { reason?: string; message?: string } | undefin
 /** Returns the words of kubectl. Without a `Status`, the text is its reason why it has no answer. */
 function messageOf({ code, body }: Response): string {
   const status = statusIn(body);
-  return status ? `Error from server (${status.reason ?? code}): ${status.message}` : body.trim().slice(0, 500) || `${code}`;
+  return status ? `Error from server (${status.reason ?? code}): ${status.message}` : body.trim().slice(0, 500)
+    || `${code}`;
 }
 
 const failureOf = (response: Response): RequestError => unreadable(messageOf(response));

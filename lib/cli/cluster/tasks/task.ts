@@ -113,7 +113,8 @@ export class Task {
     const uid = await this.call(['create', '--filename=-', '--output=jsonpath={.metadata.uid}'], job, namespace);
     this.namespaces.push(namespace!);
     const ownerReferences = [{ apiVersion: job.apiVersion, kind: job.kind, name: this.name, uid }];
-    const items = this.policiesIn(namespace!).map((one) => ({ ...one, metadata: { ...one.metadata, ownerReferences } }));
+    const items = this.policiesIn(namespace!)
+      .map((one) => ({ ...one, metadata: { ...one.metadata, ownerReferences } }));
     await this.call(['create', '--filename=-'], { apiVersion: 'v1', kind: 'List', items }, namespace);
     return uid;
   }

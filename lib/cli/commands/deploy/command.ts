@@ -3,8 +3,8 @@ import {
 } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
-  ReleaseInput, ForgottenImage, RELEASE_OPTIONS, ReleaseContext, stageInput, ReleaseOptions, releaseOptionsOf, forgottenImage, misplaced,
-  olderCheckout, provenanceOf, readSource, release, rolledBackVersion,
+  ForgottenImage, RELEASE_OPTIONS, ReleaseContext, ReleaseInput, ReleaseOptions, forgottenImage, misplaced,
+  olderCheckout, provenanceOf, readSource, release, releaseOptionsOf, rolledBackVersion, stageInput,
 } from '../../releases';
 import { Command, ExitCode, Invocation, stopAt } from '../../terminal';
 

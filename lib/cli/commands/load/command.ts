@@ -13,7 +13,9 @@ export const command: Command = {
   details: 'Without FILE, it reads standard input. It takes a dump of pg_dump, mysqldump or mariadb-dump,\n'
     + 'or a script of SQL, with or without gzip. If NAME is a folder or a claim, it adds the files of a tar stream.',
   options: {
-    replace: { description: 'Drops all tables of the database once the input has loaded, or overwrites files that differ' },
+    replace: {
+      description: 'Drops all tables of the database once the input has loaded, or overwrites files that differ',
+    },
     database: { value: 'NAME', description: 'The database, if several are declared' },
     ...IMAGE_OPTION,
     allow: allowOption([...LOAD_HARMS, FILES_IN_USE, UNCONFIRMED_LOSS]),
@@ -27,7 +29,8 @@ export const command: Command = {
     }
     const input = inputOf(file);
     const session = await openSession(invocation, { writes: true });
-    const server = await serverCalled(name, session, options.database).catch((error) => claimInstead(error, name, session));
+    const server = await serverCalled(name, session, options.database)
+      .catch((error) => claimInstead(error, name, session));
     checkOptions(server, invocation);
     if ('users' in server) {
       await loadFiles(server, input, invocation);

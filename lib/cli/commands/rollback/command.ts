@@ -5,8 +5,9 @@ import {
   NAMESPACE_OPTIONS, PREVIEW, Session, Synthesis, Variables, checkManifests, commandFor, openSession, variablesIn,
 } from '../../cluster';
 import {
-  ReleaseInput, NumberedDeploy, RELEASE_OPTIONS, ReleaseContext, stageInput, releaseOptionsOf, commitCalled, deployNumbered, digestOf,
-  imagesIn, mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, undoneIn, withCheckout,
+  NumberedDeploy, RELEASE_OPTIONS, ReleaseContext, ReleaseInput, commitCalled, deployNumbered, digestOf, imagesIn,
+  mainImageOf, numberIn, previousOf, readHistory, release, releaseOptionsOf, shortCommit, stageInput, undoneIn,
+  withCheckout,
 } from '../../releases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 

@@ -65,7 +65,8 @@ export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObj
     annotations: { ...metadata.annotations, [COPY_TIME]: props.time, [TYPED]: props.typed },
     spec: { ...spec, automountServiceAccountToken: false, containers: [container], volumes },
   };
-  const job = jobOfTask(namespace!, { ...metadata.labels, [COPY_OF]: props.name, [TASK_LABEL]: name }, pod, MAX_SECONDS);
+  const job = jobOfTask(namespace!, { ...metadata.labels, [COPY_OF]: props.name, [TASK_LABEL]: name }, pod,
+    MAX_SECONDS);
   return {
     job: { ...job, spec: { ...job.spec, ttlSecondsAfterFinished: LOG_SECONDS } },
     programs: {

@@ -52,7 +52,8 @@ export function statusOf(snapshot: Snapshot): Status {
   const all = snapshot.declared ?? currentObjects(view);
   const objects = snapshot.names?.flatMap((name) => objectsCalled(view, all, name)) ?? all;
   const checked = objects.filter((object) => isCheckable(view, object));
-  const byConstruct = Map.groupBy(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
+  const byConstruct = Map.groupBy(checked, (object) =>
+    [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
   const constructs = [...byConstruct.keys()].sort().flatMap((key) => statusOfConstruct(view, byConstruct.get(key)!) ?? []);
   for (const name of snapshot.names?.filter((one) => objectsCalled(view, all, one).length === 0) ?? []) {
     constructs.push({ namespace: snapshot.namespaces[0], name, kind: '', state: 'waiting', diagnoses: [waiting('not-applied', 'there is no such construct')] });

@@ -42,7 +42,8 @@ export class Owners {
 
   constructor(private readonly inventory: Inventory) {
     const { own, others } = inventory;
-    this.entries = Map.groupBy(others.flatMap((record) => currentEntries(record).map((entry) => ({ record, entry }))), ({ entry }) => idOf(entry.object));
+    this.entries = Map.groupBy(others.flatMap((record) => currentEntries(record).map((entry) => ({ record, entry }))),
+      ({ entry }) => idOf(entry.object));
     this.known = new Set([...own, ...others].map(markOf));
   }
 

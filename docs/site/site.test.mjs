@@ -45,7 +45,7 @@ async function overflowsOf(elements) {
   return new Set(await elements.evaluateAll((all) => all.map((element) => element.scrollWidth - element.clientWidth)));
 }
 
-test('every link leads to a page and a heading, and every page fits on a phone', async () => {
+test('every link points to a page and a heading, and every page fits on a phone', async () => {
   const page = await browser.newPage({ viewport: PHONE, javaScriptEnabled: false });
   const pages = new Map([[site, undefined]]);
   for (const url of pages.keys()) {

@@ -20,7 +20,7 @@ export function keepForeignIngress(neighbours: ForeignNeighbours, policy: Networ
     const [{ port, publishedBy }, sources] = [served, sourcesOf(served)];
     if (publishedBy !== undefined && sources.length > 0 && !sources.some(mayBeOutside)) {
       warnNow(neighbours.object, 'blocked-address',
-        `the ${publishedBy} leads to its port ${port}, which allowFrom() opens only to other pods: `
+        `the ${publishedBy} points to its port ${port}, which allowFrom() opens only to other pods: `
         + 'also allow the ingress controller or the load balancer, or remove those calls to leave the port open');
     }
     // the library's workloads can have reached it only by `connectTo`

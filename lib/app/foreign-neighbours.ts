@@ -8,7 +8,7 @@ import { leadsTo, ownObjects, ownRoutes } from './own-routes';
 export interface ServedPort {
   readonly port: number;
   readonly protocol: 'TCP' | 'UDP';
-  /** The kind and the name of an object that leads to it from outside of the cluster. */
+  /** The kind and the name of an object that points to it from outside of the cluster. */
   readonly publishedBy?: string;
 }
 

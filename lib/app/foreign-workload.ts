@@ -35,7 +35,7 @@ const ROLLED = ['DaemonSet', 'Deployment', 'Rollout', 'StatefulSet'];
  *     const [deployment] = new Include(chart, 'reports', { url: 'reports.yaml' }).apiObjects.filter(({ kind }) => kind === 'Deployment');
  *     ForeignWorkload.of(deployment).connectTo(orders);
  *
- * A port that an Ingress, a route or a load balancer of the app leads to stays open. Use `networkPolicy` to allow any other traffic.
+ * A port that an Ingress, a route or a load balancer of the app points to stays open. Use `networkPolicy` to allow any other traffic.
  */
 export class ForeignWorkload extends Construct implements IWorkload {
   /**

@@ -28,7 +28,7 @@ export function ownObjects(scope: IConstruct, kind: RegExp): ApiObject[] {
 /** Returns the user's own Ingresses and routes. */
 export const ownRoutes = (scope: IConstruct): ApiObject[] => ownObjects(scope, ROUTE);
 
-/** Whether a route leads to a port of a Service. */
+/** Whether a route points to a port of a Service. */
 export function leadsTo(route: ApiObject, { metadata }: KubeObject, port: k8s.ServicePort): boolean {
   return backendsIn(route.toJson().spec).some((backend) => {
     const named = backend.port?.number ?? backend.port?.name ?? backend.port ?? port.port;
@@ -37,7 +37,7 @@ export function leadsTo(route: ApiObject, { metadata }: KubeObject, port: k8s.Se
   });
 }
 
-/** At synthesis, warns if a route of the user leads to a web app whose policy admits no controller. */
+/** At synthesis, warns if a route of the user points to a web app whose policy admits no controller. */
 export function checkOwnRoutes(unexposed: UnexposedApp): void {
   const all: UnexposedApp[] = UNEXPOSED.ensure(unexposed.app.node.root, () => {
     atSynthesis(unexposed.app, () => warnOfClosed(all, ownRoutes(unexposed.app)));
@@ -53,7 +53,7 @@ function warnOfClosed(apps: UnexposedApp[], routes: ApiObject[]): void {
     const route = routes
       .find((one) => manifest.spec.ports.some((port: k8s.ServicePort) => leadsTo(one, manifest, port)));
     if (route !== undefined) {
-      warnNow(app, 'blocked-address', `your ${route.kind} ${route.name} leads to it, but its NetworkPolicy admits no `
+      warnNow(app, 'blocked-address', `your ${route.kind} ${route.name} points to it, but its NetworkPolicy admits no `
         + 'ingress controller: use expose instead, or allow the controller with networkPolicy.allowFrom()');
     }
   }

@@ -170,7 +170,7 @@ export interface EngineSpec {
 
   /**
    * The names of the ports of an additional Service for each member, at `ClusterFacts.memberServiceHosts`. Its IP address outlives the pod, and
-   * leads to it before it is ready: for servers that block while they look up a name.
+   * points to it before it is ready: for servers that block while they look up a name.
    *
    * @default - members have only the DNS names of the headless Service
    */

@@ -103,7 +103,7 @@ export class ConnectionProxy {
     };
   }
 
-  /** Returns a pod in which the host leads to the proxy. Throws if the pod uses the host or a port otherwise. */
+  /** Returns a pod in which the host points to the proxy. Throws if the pod uses the host or a port otherwise. */
   public redirect(check: Check, pod: k8s.PodSpec): k8s.PodSpec {
     const { host, ports } = this.target;
     const { hostAliases = [] } = pod;

@@ -18,7 +18,7 @@ const TMP = '/tmp';
 const CONFIRM_DATA_DELETION = 'cdk8s-patterns/confirm-data-deletion';
 /** While the StatefulSet has it, empty members don't bootstrap (snapshot_restore.py). */
 const RESTORES_SNAPSHOTS = 'cdk8s-patterns/restores-snapshots';
-/** The preStop hook tells its own pod from a replacement by it (peers.py). */
+/** The preStop hook distinguishes its own pod from a replacement by it (peers.py). */
 const POD_UID = { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } };
 
 /** The StatefulSet of a cluster, with the containers, files and volumes that its engine specifies. */

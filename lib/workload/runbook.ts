@@ -23,7 +23,7 @@ const descriptionOf = (command: string): string => `To see what is wrong with {i
 /** The description of an alert that has none. */
 export const STATUS_DESCRIPTION = descriptionOf(FIRST_COMMAND.status);
 
-/** Returns what a built-in alert tells the person on call. `section`: the anchor of a heading in the runbooks. */
+/** Returns the annotations of a built-in alert. `section`: the anchor of a heading in the runbooks. */
 export function runbook(section: string, command = FIRST_COMMAND.status): Pick<Alert, 'description' | 'runbookUrl'> {
   return { description: descriptionOf(command), runbookUrl: `${PAGE}#${section}` };
 }

@@ -78,7 +78,7 @@ describe('a published port of a foreign workload', () => {
   test.each([
     [IngressController.traefik().peer, []],
     [Peer.cidrs(['10.0.0.0/16']), []],
-    [Peer.pods({ app: 'prometheus' }, 'monitoring'), [expect.stringMatching(/the Ingress .* leads to its port 3000/)]],
+    [Peer.pods({ app: 'prometheus' }, 'monitoring'), [expect.stringMatching(/the Ingress .* points to its port 3000/)]],
   ])('has only the sources of allowFrom, with a warning if they seem to lack the controller: %#', (peer, warnings) => {
     const chart = aChart();
     const reports = aDeployment(chart);
@@ -155,8 +155,8 @@ describe('an Ingress of the user', () => {
     objectsOf(chart);
   });
 
-  test('is reported if it leads to a web app that admits no controller', () => {
-    expect(warningsFor('api')).toEqual([expect.stringMatching(/shop\/api.*your Ingress public leads to it/)]);
+  test('is reported if it points to a web app that admits no controller', () => {
+    expect(warningsFor('api')).toEqual([expect.stringMatching(/shop\/api.*your Ingress public points to it/)]);
   });
 
   test('passes if the app admits one, or if it leads elsewhere', () => {

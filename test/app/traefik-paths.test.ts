@@ -29,7 +29,7 @@ describe('a path of an Ingress on Traefik', () => {
     ['/api', 'api'], ['/api/', 'api'], ['/api/orders', 'api'], ['/api-internal', 'site'], ['/ws', 'api'],
     ['/wsdl', 'site'], ['/api/v2', 'next'], ['/api/v2/orders', 'next'], ['/api/v20', 'api'], ['/admin', 'admin'],
     ['/admin/reports', 'api'], ['/admin/reports/1', 'api'], ['/administrator', 'site'], ['/', 'site'],
-  ])('matches whole elements: %s leads to %s', (request, service) => {
+  ])('matches whole elements: %s points to %s', (request, service) => {
     expect(serviceFor(objectsOf(chart), request)).toBe(service);
   });
 

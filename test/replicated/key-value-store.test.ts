@@ -130,7 +130,7 @@ describe('ScalingTrigger.redisListIn()', () => {
 
   test.each<[Parameters<typeof scaled>[0], string]>([
     [(chart) => aDatabase(chart), '\'orders\', which isn\'t for Redis: use a KeyValueStore or Connection.redis()'],
-    [(chart) => aKeyValueStore(chart).sentinels(), '\'jobs-sentinel\', which leads to Sentinels: use the store itself, or one of its accounts'],
+    [(chart) => aKeyValueStore(chart).sentinels(), '\'jobs-sentinel\', which points to Sentinels: use the store itself, or one of its accounts'],
     [(chart) => aKeyValueStore(chart, { accounts: [{ name: 'jobs', keyPrefixes: ['bull:'] }] }),
       '\'jobs\', whose keyPrefixes don\'t cover the list \'celery\': add its prefix, or use another account'],
     [() => Connection.redis({ ...external, tls: true, ca: FileSource.text('a') }), '\'redis\', whose ca KEDA can read only from a Secret: use FileSource.secret()'],

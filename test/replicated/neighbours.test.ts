@@ -61,5 +61,5 @@ test.each([aDatabase, aWebApp])('a connection to another App is a warning', (ser
   const chart = aLenientChart();
 
   expect(warningsOf(() => [aWorker(chart).connectTo(server(aLenientChart())), objectsOf(chart)]))
-    .toEqual([expect.stringMatching(/leads to another App.*allowClient/)]);
+    .toEqual([expect.stringMatching(/points to another App.*allowClient/)]);
 });

@@ -31,7 +31,7 @@ const ROWS: { [title: string]: string[] } = {
   '`expansion` without a controller': ['queue-expansion'],
 };
 
-/** What a right leads to, beyond the objects that it names. */
+/** What a right points to, beyond the objects that it names. */
 const CONSEQUENCES: [right: RegExp, reach: string][] = [
   [/^create jobs/, 'all Secrets ¹'],
   [/^create secrets/, 'ServiceAccount tokens ²'],

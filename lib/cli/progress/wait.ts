@@ -63,7 +63,7 @@ async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: 
 
 /** A terminal shows the current table, with the unfinished constructs first. A log gets each message of these once. */
 function progressOn(narrator: Narrator): (reading: Reading) => void {
-  const [told, awaited] = [new Set<string>(), new Set<string>()];
+  const [shown, awaited] = [new Set<string>(), new Set<string>()];
   return ({ status, snapshot: { now } }) => {
     const unfinished = status.constructs.filter(({ state }) => state !== 'done');
     narrator.awaited = listed(unfinished.map(({ name, diagnoses }) => `${name} (${diagnoses[0]?.message})`));
@@ -75,8 +75,8 @@ function progressOn(narrator: Narrator): (reading: Reading) => void {
     unfinished.forEach(({ namespace, name }) => awaited.add(`${namespace}/${name}`));
     const news = status.constructs.filter(({ namespace, name }) => awaited.has(`${namespace}/${name}`))
       .flatMap((construct) => newsOf(construct, (diagnosis) => narrator.restOf(diagnosis)));
-    for (const { key, lines: [first, ...rest], diagnosis } of news.filter((one) => !told.has(one.key))) {
-      told.add(key);
+    for (const { key, lines: [first, ...rest], diagnosis } of news.filter((one) => !shown.has(one.key))) {
+      shown.add(key);
       narrator.rememberDetails(diagnosis ? [diagnosis] : []);
       [`${narrator.elapsed} ${first}`, ...rest].forEach((line) => narrator.warn(line));
     }

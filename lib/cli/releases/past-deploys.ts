@@ -43,7 +43,7 @@ export function deployNumbered(number: number, history: NumberedDeploy[], namesp
 
 /**
  * Returns the last success of the latest deploy's charts with another version than the one that they have now.
- * After a rollback, it returns the goal of that one, so that a repetition never leads to the version that it has left.
+ * After a rollback, it returns the goal of that one, so that a repetition never deploys the version that it has left.
  */
 export function previousOf(history: NumberedDeploy[]): NumberedDeploy | undefined {
   const [current, ...earlier] = versionsIn(history).reverse();

@@ -172,7 +172,7 @@ export class Preparation {
     return confirm !== undefined && !options.yes && !this.shown.isConfirmed && prune.length > 0;
   }
 
-  /** The cluster can change while the prompt is open, so a yes leads to a new plan. */
+  /** The cluster can change while the prompt is open, so a yes causes a new plan. */
   private async ask(): Promise<Approved | ExitCode> {
     this.shown.isConfirmed = await this.invocation.confirm!('Deploy, and delete the objects that are marked with -?', this.signal);
     if (this.shown.isConfirmed) {

@@ -13,7 +13,7 @@ export interface Target {
   /** The backend for an `Exposure`, if the target is a port of a Service. */
   readonly served?: Backend;
 
-  /** The construct of this app that it leads to. */
+  /** The construct of this app that it points to. */
   readonly owner?: { readonly scope: Construct; readonly networkPolicy: NetworkPolicy };
 
   /** Checks the target for a client, and returns its peer, ports and binding. */

@@ -31,7 +31,7 @@ export function redisAccess(scope: Construct, prop: string, store: IConnectable,
   check.that(target.facts?.sharedBy === undefined,
     `${named}, whose login KEDA can't read from another namespace: use Connection.redis() with a Secret of this one`);
   check.that(type === 'redis' && host !== undefined, `${named}, which isn't for Redis: use a KeyValueStore or Connection.redis()`);
-  check.that(group === undefined, `${named}, which leads to Sentinels: use the store itself, or one of its accounts`);
+  check.that(group === undefined, `${named}, which points to Sentinels: use the store itself, or one of its accounts`);
   check.that(caText === undefined, `${named}, whose ca KEDA can read only from a Secret: use FileSource.secret()`);
   const { keyPrefixes = [''] } = facts;
   check.that(typeof listName !== 'string' || keyPrefixes.some((prefix) => listName.startsWith(prefix)), () =>

@@ -35,7 +35,7 @@ describe.each([['PostgreSQL', postgresql], ['MySQL', mysql]])('an update of %s',
     ['keeps the Secret', [{ orders: mine('orders') }, 'orders/orders'], [{ orders: mine('store') }, 'orders/store'],
       'api'],
     ['has no app', [{ orders: {} }], [{ orders: named('store') }], 'its apps'],
-  ])('is an error if it leads to an empty database, and %s', (__, old, next, apps) => {
+  ])('is an error if it points to an empty database, and %s', (__, old, next, apps) => {
     expect(errorsOf(old, next)).toEqual([
       `error: ${apps} would get the new, empty database store, and the data remains in the database orders of orders`,
     ]);

@@ -21,7 +21,7 @@ describe.each([['all rights', []], ['those of a namespace', ['kube-system']]])('
     kubeconfig('spare', { spare: LIVE });
     tunnel('spare', SPARE);
 
-    await project.expect(`production ${line}`, 2, 'leads to another cluster than that of production');
+    await project.expect(`production ${line}`, 2, 'points to another cluster than that of production');
     expect([...contacted]).toEqual([]);
   });
 

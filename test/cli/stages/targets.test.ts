@@ -51,7 +51,7 @@ describe('a recorded stage', () => {
     });
 
   test.each([
-    ['production deploy --context spare', /leads to another cluster .*production target --context spare/],
+    ['production deploy --context spare', /points to another cluster .*production target --context spare/],
     ['production logs api --context laptop', 'another cluster'],
     ['production kubectl delete pods --all --context=spare', 'another cluster'],
     ['production kubectl get pods -nother', 'leave out --namespace'],

@@ -6,7 +6,7 @@ export const UPGRADE_PAGE = 'docs/how-to/postgresql-upgrade.md';
 /** The annotation in which the members record the progress of an upgrade. See `upgrade_record.py`. */
 const RECORD = 'cdk8s-patterns/upgrade';
 
-/** Whether a ConfigMap of a cluster tells how far a major upgrade is. */
+/** Whether a ConfigMap of a cluster records how far a major upgrade is. */
 export const hasUpgradeRecord = ({ metadata }: KubeObject): boolean => metadata.annotations?.[RECORD] !== undefined;
 
 /** Returns the finding of a change that starts or reverts PostgreSQL's major upgrade by `upgradeFrom`. */

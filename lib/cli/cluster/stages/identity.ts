@@ -6,7 +6,7 @@ import { ClusterReader } from '../reader';
 /** It exists as long as its cluster does. */
 const SYSTEM_NAMESPACE = 'kube-system';
 
-/** What tells a cluster from another one at the same address. An account reads what its rights allow. */
+/** What distinguishes a cluster from another one at the same address. An account reads what its rights allow. */
 export interface Identity {
   /** The UID of the namespace kube-system. */
   readonly clusterId?: string;

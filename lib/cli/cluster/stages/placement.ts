@@ -8,7 +8,7 @@ import { DEVELOPMENT, Target } from './targets';
 const LOOPBACK = /^https?:\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])(:\d+)?$/;
 
 /**
- * Returns the context that leads to the cluster of a stage, or else the likeliest one, which `checkCluster` judges.
+ * Returns the context that points to the cluster of a stage, or else the likeliest one, which `checkCluster` judges.
  * It queries the chosen context, those with the stage's address, and the current one.
  */
 export async function contextOf(
@@ -62,7 +62,7 @@ export function checkCluster(stage: ProjectStage, context: Identified): void {
     const solution = stage.isNamed ? 'name its context with --context, or leave that out'
       : `use ${stage.command()}, which finds the context`;
     const problem = hasAddress(target, context) || isSame(target, context) === false
-      ? `${describeContext(context)} leads to another cluster than that of ${name}, or its namespace was lost`
+      ? `${describeContext(context)} points to another cluster than that of ${name}, or its namespace was lost`
       : `${name} runs on ${target.servers.join(' or ')}, not in ${describeContext(context)}`;
     throw new InputError(`${problem}: ${solution}. ${wayToAccept(stage, context)}`);
   }

@@ -9,7 +9,7 @@ import type { Source } from './source';
 const SHARED_MODES = ['ReadWriteMany', 'ReadOnlyMany'];
 /** The task isn't repeated, so no autoscaler of nodes may evict it. */
 const NO_DISRUPTION = { 'karpenter.sh/do-not-disrupt': 'true' };
-/** On GKE Autopilot, this one asks for an extended run time, which takes a new node, and excludes Spot. */
+/** On GKE Autopilot, this one requests an extended run time, which takes a new node, and excludes Spot. */
 const NO_SCALE_DOWN = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' };
 const SPOT = 'cloud.google.com/gke-spot';
 /** The annotations that have a pod scraped, which would fail. */

@@ -106,7 +106,7 @@ export function asBuilt(place: Place, reason: string): Solution {
 /** Apart from its resources, only the image of such a container can be at fault. */
 function propOfAdded({ imageProp, kind }: AddedContainer, prop: string, value: string, advice: string): Solution {
   if (!prop.startsWith('resources')) {
-    const source = `check that ${imageProp} of PatternDefaults leads to a copy of its image that the nodes can pull`;
+    const source = `check that ${imageProp} of PatternDefaults points to a copy of its image that the nodes can pull`;
     return { prop: imageProp, advice: `the library adds this container: ${source}` };
   }
   return kind === undefined ? propSolution(prop, value, advice)

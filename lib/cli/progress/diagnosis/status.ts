@@ -46,7 +46,7 @@ export interface Status {
   readonly missing: { readonly logs: LogRequest[]; readonly namespaces: string[] };
 }
 
-/** Tells for each construct whether it is done, is waiting or has failed, and why. */
+/** Decides for each construct whether it is done, is waiting or has failed, and why. */
 export function statusOf(snapshot: Snapshot): Status {
   const view = new ClusterView(snapshot);
   const all = snapshot.declared ?? currentObjects(view);

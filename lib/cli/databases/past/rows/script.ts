@@ -4,7 +4,7 @@ import type { RowsHarm } from './notes';
 import { tablesOf } from './plan';
 import { tablesIn } from './table';
 
-/** What a user asks of --rows. */
+/** The options of --rows. */
 export interface RowsRequest {
   readonly database: string;
   readonly owner: string;

@@ -14,7 +14,7 @@ import { failedProbe } from './probes';
 import { isOwnFault, isWorthNote, mayEndAgain, wasLost } from './restarts';
 import { AFTER_ROTATION } from '../checks/rotation';
 
-/** The kubelet's delays between restarts. It starts anew after a run of `reset` seconds. */
+/** The kubelet's delays between restarts. It starts again after a run of `reset` seconds. */
 const BACK_OFF = { first: 10, longest: 300, reset: 600 };
 /** The crashes that make a loop. Members of a database also restart in a failover. */
 const CRASHES = { app: 3, member: 4 };

@@ -62,7 +62,7 @@ function creationProblem(context: ContainerContext): Diagnosis | undefined {
   };
 }
 
-/** A Job has no probe that would show that it retries for ever. */
+/** A Job has no probe that would show that it retries indefinitely. */
 function hangingJob(context: ContainerContext): Diagnosis | undefined {
   if (context.workload.kind !== 'Job' || !context.status.state?.running) {
     return undefined;

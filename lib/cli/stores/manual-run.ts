@@ -63,7 +63,8 @@ export async function runJobOf(
   if (status.state === 'done' || (status.state === 'failed' && job && !hasStarted(job, live))) {
     await call('delete', 'job', name, '--ignore-not-found');
   }
-  print(`The ${task} of ${subject} ${{ done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state]}.`);
+  const outcome = { done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state];
+  print(`The ${task} of ${subject} ${outcome}.`);
   return status.state === 'done' ? ExitCode.OK : ExitCode.FAILED;
 }
 

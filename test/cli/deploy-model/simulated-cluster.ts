@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import { KubeObject, idOf } from '../../../lib/analysis/objects';
 import { LAST_APPLIED } from '../../../lib/analysis/updates';
+import { RUN } from '../../../lib/cli/stores/listing-pod';
 import type { CommandResult } from '../../../lib/cli/system/process';
 import { Start, observed, withReports } from './controllers';
 
@@ -58,6 +59,8 @@ export class SimulatedCluster {
     const result = (output: unknown) =>
       ({ code: 0, stderr: '', stdout: typeof output === 'string' ? output : JSON.stringify(output) });
     const isDry = args.includes('--dry-run=server');
+    const ofReader = this.readerOfBackups(verb, args, given);
+    if (ofReader !== undefined) return result(ofReader);
     switch (verb) {
       case 'config':
         return result(CONFIG);
@@ -98,6 +101,15 @@ export class SimulatedCluster {
       default:
         throw new Error(`the model has no kubectl ${verb}`);
     }
+  }
+
+  /** The temporary pod that looks for backups of Secrets finds none. */
+  private readerOfBackups(verb: string, args: string[], [first]: KubeObject[]): object | undefined {
+    if (verb === 'get') {
+      const status = { containerStatuses: [{ name: 'list', state: { running: {} } }] };
+      return first?.kind === 'Pod' && first.metadata.name.includes('-read-') ? { ...first, status } : undefined;
+    }
+    return verb === 'exec' || JSON.stringify([args, first?.metadata.labels]).includes(RUN) ? {} : undefined;
   }
 
   private named(reference: string, args: string[]): KubeObject | undefined {

@@ -18,7 +18,7 @@ export class Project {
     mkdirSync(join(modules, '.bin'), { recursive: true });
     symlinkSync(CLI, join(modules, '.bin/cdk8s-patterns'));
     symlinkSync(ROOT, join(modules, 'cdk8s-patterns'));
-    ['cdk8s', 'esbuild'].forEach((name) => symlinkSync(join(ROOT, 'node_modules', name), join(modules, name)));
+    symlinkSync(join(ROOT, 'node_modules', 'cdk8s'), join(modules, 'cdk8s'));
     rmSync(join(folder, 'stages.ts'));
     const shop = readFileSync(join(__dirname, 'shop.ts'), 'utf8').replace('\'../../lib\'', '\'cdk8s-patterns\'');
     writeFileSync(join(folder, 'shop.ts'), shop);
@@ -27,7 +27,7 @@ export class Project {
 
   public commit(version: Version): void {
     const args = [this.namespace, version, false].map((value) => JSON.stringify(value));
-    writeFileSync(join(this.folder, 'main.ts'), 'import { writeShop } from \'./shop\';\n'
+    writeFileSync(join(this.folder, 'main.ts'), 'import { writeShop } from \'./shop.ts\';\n'
       + `writeShop(process.env.CDK8S_OUTDIR + '/production', ${args.join(', ')});\n`);
     this.git('add', '.');
     this.git('commit', '--no-gpg-sign', '-m', `${version.number}`);

@@ -6,7 +6,7 @@ import {
 import { declaredSecrets, startOrder } from '../../lib/cli/releases/rules';
 import { ObjectSet, backedUpSecrets, followsPodsOf, podTemplateOf } from '../../lib/analysis/objects';
 import { statusOf } from '../../lib/cli/progress/diagnosis';
-import { analyzeUpdate } from '../../lib/analysis/updates';
+import { analyzeUpdate, servicesNamedBy } from '../../lib/analysis/updates';
 import { aChart, aOneOffJob, aStatefulApp, aWebApp, aWorker, objectsOf } from '../given';
 import { schemaErrors } from '../schemas/kubernetes-schema';
 import { CIDRS, PASSPHRASE, aStore } from './given';
@@ -181,6 +181,13 @@ describe('a StatefulApp with the backup of the defaults', () => {
     const member = { metadata: { labels: { 'statefulset.kubernetes.io/pod-name': 'queue-1' } } };
 
     expect([followsPodsOf(pod), followsPodsOf(pod, member)]).toEqual([false, true]);
+  });
+
+  test('has no tool that diff takes for one of its clients', () => {
+    const all = new ObjectSet(objects);
+    const tools = all.workloads.filter(({ kind }) => kind !== 'StatefulSet');
+
+    expect(tools.flatMap((one) => servicesNamedBy(one, all))).toEqual([]);
   });
 
   test('waits for all its volumes, and drills each member on a volume for all of them', () => {

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'child_process';
 import { writeFileSync } from 'fs';
 import { join } from 'path';
 import * as fc from 'fast-check';
-import { ClusterReader, InputError, forMarkdown, forTerminal, markdownCode } from '../../lib/cli';
+import { ClusterReader, forMarkdown, forTerminal, markdownCode } from '../../lib/cli';
 import { liveObjects } from '../../lib/cli/cluster/live-objects';
 import { LAST_APPLIED } from '../../lib/analysis/updates';
 import { MAIN, claim, deployment, secret, statefulSet } from '../analysis/updates/cases/objects';
@@ -94,13 +94,10 @@ describe('an object in the cluster counts as removed', () => {
 
   test('only if it was applied for the same application, also with limited rights', async () => {
     const objects = [live('old'), live('foreign', { 'metadata.labels.app': 'b' }), live('owned', { 'metadata.ownerReferences': [{}] }), live('created', { 'metadata.annotations': {} })];
-    const list = (resources: string[]) => {
-      if (resources.includes('Secret')) throw new InputError('Error from server (Forbidden)');
-      return resources.includes('StatefulSet.apps') ? objects : [];
-    };
+    const listPermitted = async () => ({ objects, refusals: ['Secret'] });
     const warn = jest.fn();
 
-    const cluster = { list, find: () => [], isClusterWide: () => false } as unknown as ClusterReader;
+    const cluster = { listPermitted, resourceRefusedBy: String, find: () => [], isClusterWide: () => false } as unknown as ClusterReader;
     expect((await liveObjects(cluster, [OLD], { namespace: 'shop', warn })).previous).toEqual([objects[0]]);
     expect(warn.mock.calls).toEqual([
       ['warning: listing Secret in shop is forbidden, so only those in the manifests are compared'],

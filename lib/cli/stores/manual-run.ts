@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
-import { hasStarted } from '../releases/rules';
+import { hasStarted, isOwnedBy } from '../releases/rules';
 import { HIBERNATED, KubeObject, ObjectSet, componentOf, idFor } from '../../analysis/objects';
-import { constructName, isRunningJob } from '../progress/diagnosis';
+import { constructName, hasFailed, isRunningJob } from '../progress/diagnosis';
 import { CHECK_PLACE, Session, nameAndSources, oneCalled, openSession } from '../cluster';
 import { POLL_MS, StatusReader, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';
@@ -25,6 +25,12 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
     worst = Math.max(worst, await runJobOf(cronJob, session, seconds, invocation, subject));
   }
   return worst;
+}
+
+/** Returns the Jobs of a CronJob that were started manually, and have failed. */
+function failedManualRunsOf(cronJob: KubeObject, live: ObjectSet): KubeObject[] {
+  return live.ofType('Job').filter((job) => isOwnedBy(job, cronJob) && hasFailed(job)
+    && job.metadata.annotations?.['cronjob.kubernetes.io/instantiate'] === 'manual');
 }
 
 /** Starts a Job from the CronJob of a backup or a drill, and ends with its log and its result. */
@@ -62,6 +68,10 @@ export async function runJobOf(
   // a finished pod keeps its scratch volume, and one that can't start would block the next run
   if (status.state === 'done' || (status.state === 'failed' && job && !hasStarted(job, live))) {
     await call('delete', 'job', name, '--ignore-not-found');
+  }
+  // `status` would still report an earlier manual run that has failed
+  for (const { metadata } of status.state === 'done' ? failedManualRunsOf(cronJob, live) : []) {
+    await call('delete', 'job', metadata.name, '--ignore-not-found');
   }
   const outcome = { done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state];
   print(`The ${task} of ${subject} ${outcome}.`);

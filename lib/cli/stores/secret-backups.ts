@@ -12,6 +12,8 @@ import { TemporaryPod } from './temporary-pod';
 
 /** For the starts of restic, each of which may wait for the store. */
 const READ_SECONDS = 180;
+/** What surrounds the message of the program. */
+const OF_KUBECTL = /^kubectl exec failed: | command terminated with exit code \d+$/g;
 
 /** A Secret of a backup, compared with that of the cluster. */
 export interface BackedUpSecret {
@@ -45,7 +47,7 @@ export async function readSecretBackup(
     session.kubectl.run(['exec', name, `--namespace=${namespace}`, `--container=${CONTAINER}`, '--',
       ...reader.command, at],
       { seconds: READ_SECONDS }).catch(({ message }) => {
-      throw new InputError(`the backups of the Secrets can't be read: ${message}`);
+      throw new InputError(`the backups of the Secrets can't be read: ${message.replace(OF_KUBECTL, '')}`);
     }));
   const backup: { at: string; secrets?: Record<string, Record<string, string>> } = JSON.parse(output);
   const isOfUser = (name: string): boolean => !creatorOf(secretCalled(name, namespace), new ObjectSet(objects));

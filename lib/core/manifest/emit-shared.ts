@@ -37,7 +37,9 @@ export function emitShared<P>(scope: Construct, shared: SharedObject<P>): void {
   const { what, kind, id = kind.GVK.kind, name, props, fields, annotations, onCreated } = shared;
   const content = JSON.stringify([props, annotations]);
   const copies = copiesOf(scope, shared);
-  const rendered = (): Copy | undefined => copies.find(({ object }) => isInTree(object));
+  // a later copy is hidden by a scope whose condition is this function
+  const rendered = (): Copy | undefined =>
+    copies.find((copy) => isInTree(copy.object.node.scope === copy.scope ? copy.object : copy.object.node.scope!));
   const first = rendered();
   new Check(scope).that(first === undefined || first.content === content,
     `${what} ${quote(name)} is defined differently elsewhere in the app: give one of them another name`);

@@ -190,7 +190,10 @@ describe('diff reports what can\'t be taken back', () => {
   test('also with --cluster, and in the plan of deploy', async () => {
     const inventory = { ...deployed(importing(false)), manifests: manifestsOf(importing(true)) };
     const { live, manifests } = inventory;
-    const cluster: any = { list: () => live.all, find: () => manifests.flatMap((object) => live.get(idOf(object)) ?? []) };
+    const cluster: any = {
+      listPermitted: () => ({ objects: live.all, refusals: [] }),
+      find: () => manifests.flatMap((object) => live.get(idOf(object)) ?? []),
+    };
     const { previous, others } = await liveObjects(cluster, manifests, { namespace: 'shop', warn: () => {} });
 
     for (const { findings } of [analyzeUpdate(previous, manifests, { others }), planOf(inventory, { allow: [] })]) {

@@ -159,6 +159,7 @@ describe('a crash', () => {
     ['scratch', 'TMPDIR is world-writable: /run'],
     ['claim', '[error] 7#7: *1 open() "/var/www/html/favicon.ico" failed (2: No such file or directory)'],
     ['unconnected', 'ERROR:  canceling statement due to lock timeout'],
+    ['plain', 'Applying wagtailcore.0087_alter_grouppagepermission_unique_together_owner... OK'],
     ['plain', 'setrlimit: Operation not permitted'],
     ['plain', 'dial tcp 169.254.169.254:80: i/o timeout'],
     ['plain', 'WARN open /app/cache/a: read-only file system\nFATAL the licence has expired'],

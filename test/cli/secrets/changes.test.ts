@@ -125,7 +125,7 @@ test('the list has no app as the reader of a key that its env overrides', () => 
 describe('the plan', () => {
   const findingsWith = (secrets: object[], stage?: object, manifests = LIVE.all) => missingSecrets({
     manifests,
-    writer: { send: async () => secrets },
+    cluster: { find: async () => secrets },
     session: { namespace: 'shop', kubectl: { flags: [] }, stage },
   } as any);
   const PRODUCTION = { isNamed: true, target: {}, command: (...words: string[]) =>

@@ -36,7 +36,8 @@ function serverWith(script: string, engine = 'postgresql'): Server {
   chmodSync(program, 0o755);
   const before = process.env.KUBECTL ?? '';
   process.env.KUBECTL = program;
-  const session = { kubectl: new Kubectl({ context: 'laptop' }, () => {}), namespace: 'dev' } as Session;
+  const cluster: any = { find: async () => [{ data: { password: btoa('secret') } }] };
+  const session = { kubectl: new Kubectl({ context: 'laptop' }, () => {}), cluster, namespace: 'dev' } as Session;
   process.env.KUBECTL = before;
   return { session, name: 'orders', engine, pod: 'orders-0', client: ['psql'], database: DATABASE };
 }

@@ -50,6 +50,16 @@ test('a backup is encrypted, listed and restored by the drill', async () => {
   expect(objects.filter((body) => body.includes('plain.txt') || body.includes('first-key'))).toEqual([]);
 });
 
+test('an unreadable file fails a backup, and the next success ends the failure of status', async () => {
+  await project.python(WEB, `import os; os.close(os.open('${FOLDER}/locked', os.O_CREAT, 0))`);
+  await project.run(['backups', 'uploads', '--now'], /locked: permission denied[^]*uploads has failed/, 1);
+  await project.python(WEB, `import os; os.remove('${FOLDER}/locked')`);
+
+  await project.run(['backups', 'uploads', '--now'], 'has succeeded');
+
+  await project.run(['status', 'uploads'], /uploads .* done/);
+});
+
 test('a deleted file returns from the backup, and a changed one only with --replace', async () => {
   await project.python(WEB, `import os; os.remove('${FOLDER}/[a]*'); open('${FOLDER}/-rf', 'w').write('changed')`);
   const restore = (path: string, flags = '') =>

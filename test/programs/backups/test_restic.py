@@ -103,6 +103,24 @@ class Volumes(WithRestic):
 
         self.assertEqual([], os.listdir(second.volume.path))
 
+    def test_a_new_backup_has_the_time_by_which_it_is_listed_and_chosen(self):
+        first = self.backed_up(plain='text')
+
+        new = first.back_up()[-1]
+
+        self.assertAlmostEqual(first.repository.snapshots()[-1].at, new.at, places=3)
+
+    def test_a_sparse_file_stays_sparse(self):
+        first = self.backed_up(sparse='')
+        os.truncate(first.volume.path / 'sparse', 50 << 20)
+        first.back_up()
+        second = self.claim(1)
+
+        second.prepare(lambda _: None)
+
+        status = (second.volume.path / 'sparse').stat()
+        self.assertEqual((50 << 20, True), (status.st_size, status.st_blocks < 4096))
+
     def test_an_interrupted_restore_continues(self):
         self.backed_up(plain='text', other='more')
         second = self.claim(1, plain='te')

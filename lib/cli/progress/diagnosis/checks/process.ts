@@ -12,7 +12,7 @@ import { isRestricted, mentions, mountsIn, settingsIn, userOf } from './settings
 /** Most runtimes start within this memory, so that one change is enough. */
 const AMPLE_MEMORY = 1024 * MEBIBYTE;
 const NEEDS_ROOT = anyOf(
-  /^(?=.*(not permitted|EPERM)).*(ch(own|mod|grp|root)|owner|set(e|res?)?[ug]id|groups|switch|su-?exec|gosu|utime)/,
+  /^(?=.*(not permitted|\bEPERM\b)).*(ch(own|mod|grp|root)|owner|set(e|res?)?[ug]id|groups|switch|su-?exec|gosu|utime)/,
   /chang\w+ (the )?permissions.*not permitted|\bchown\b.*denied|wrong ownership|^(su|setpriv|runuser|gosu|su-exec): /,
   /^((user|group)(add|mod)|add(user|group)): .*(denied|lock|read-only)/,
   /(must|has to|needs to) (be )?(run |started )?(as )?root|only root|no new privileges|drop privilege as nonroot/,
@@ -27,7 +27,7 @@ const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: strin
   [NEEDS_ROOT, root],
   [/(?<!\bdo ?)(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
   [/(^exec |\bexec: ).*operation not permitted/i, capability],
-  [/^(?=.*\b(bind|listen)\b).*(not permitted|permission denied|EACCES)/i, lowPort],
+  [/^(?=.*\b(bind|listen)\b).*(not permitted|permission denied|\bEACCES\b)/i, lowPort],
   [/address (already )?in use|EADDRINUSE|port \d+ (is|was) already in use/i, takenPort],
   [/uid not found|no user exists for uid|unknown u(ser)?id|uv_os_get_passwd|(name for|effective) user ID/i, userName],
   [/serviceaccount\/(token|ca\.crt|namespace)/, apiAccess],

@@ -1,24 +1,23 @@
 """What the backups of volumes and of Secrets do alike with the snapshots of a repository."""
 import json
-import time
 from typing import List, Optional
 
 from ...common import logger
 from ...daemon.status_report import timestamp
 from ..job import retention
 from ..path_lease import Lease
-from .repository import LOCKED, Repository, ResticError, Snapshot
+from .repository import LOCKED, Repository, ResticError, Snapshot, seconds_of
 
 # The attributes of SELinux and the kernel belong to the node, and a restricted pod can't set them.
-ATTRIBUTES = ('--include-xattr=user.*', '--include-xattr=system.posix_acl_*')
+# Without --sparse, the holes of a file would fill the volume.
+RESTORE = ('--no-lock', '--sparse', '--include-xattr=user.*', '--include-xattr=system.posix_acl_*')
 ID_LENGTH = 8
 
 
 def back_up(repository: Repository, name: str, folder: str, *options: str) -> Snapshot:
-    started = time.time()
     output = repository.write('backup', '.', '--quiet', '--host', name, '--group-by=host', *options, cwd=folder)
     summary = json.loads(output.splitlines()[-1])
-    return Snapshot(summary['snapshot_id'], name, started, {},
+    return Snapshot(summary['snapshot_id'], name, seconds_of(summary['backup_start']), {},
                     summary['total_files_processed'], summary['total_bytes_processed'])
 
 

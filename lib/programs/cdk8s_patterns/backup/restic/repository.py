@@ -194,10 +194,15 @@ def tag(**values: str) -> str:
     return ','.join('%s=%s' % (key, quote(value, safe='')) for key, value in values.items())
 
 
-def snapshot_of(found: dict) -> Snapshot:
-    stamp, summary = found['time'].replace('Z', '+00:00'), found.get('summary', {})
+def seconds_of(given: str) -> float:
+    """Parses a time of restic, which has up to nine decimals."""
+    stamp = given.replace('Z', '+00:00')
     whole, fraction, zone = stamp[:19], stamp[19:-6], stamp[-6:]
-    at = datetime.datetime.fromisoformat(whole + zone).timestamp() + float('0' + fraction)
+    return datetime.datetime.fromisoformat(whole + zone).timestamp() + float('0' + fraction)
+
+
+def snapshot_of(found: dict) -> Snapshot:
+    at, summary = seconds_of(found['time']), found.get('summary', {})
     tags = {key: unquote(value) for key, _, value in (one.partition('=') for one in found.get('tags', []))}
     return Snapshot(found['id'], found['hostname'], at, tags,
                     summary.get('total_files_processed', 0), summary.get('total_bytes_processed', 0))

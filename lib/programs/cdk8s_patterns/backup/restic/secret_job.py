@@ -41,7 +41,7 @@ def values_in(folder: str) -> Values:
 def restored(repository: Repository, snapshot: Optional[Snapshot]) -> Values:
     with tempfile.TemporaryDirectory(dir=WORK) as folder:
         if snapshot:
-            repository.run('restore', snapshot.id, '--no-lock', '--quiet', '--target', folder, *history.ATTRIBUTES)
+            repository.run('restore', snapshot.id, '--quiet', '--target', folder, *history.RESTORE)
         return values_in(folder)
 
 

@@ -55,8 +55,8 @@ class VolumeBackup:
         self.volume.begin_restore()
         subject = 'restoring %s from %s' % (self.claim, history.describe(snapshot))
         report(subject)
-        with self.repository.start('restore', snapshot.id, '--no-lock', '--target', str(self.volume.path),
-                                   '--exclude', '/' + MARKER, *history.ATTRIBUTES) as lines:
+        with self.repository.start('restore', snapshot.id, '--target', str(self.volume.path),
+                                   '--exclude', '/' + MARKER, *history.RESTORE) as lines:
             for line in lines:
                 if b'"percent_done"' in line:
                     report('%s: %d %%' % (subject, 100 * json.loads(line)['percent_done']))

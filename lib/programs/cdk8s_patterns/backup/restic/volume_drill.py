@@ -14,7 +14,7 @@ def restore(config: dict, claim: str) -> str:
     if time.time() - snapshot.at > config['maximumAgeSeconds']['backup']:
         raise OSError('%s of %s is older than its schedule allows: check the CronJob of the backups'
                       % (history.describe(snapshot), claim))
-    repository.run('restore', snapshot.id, '--no-lock', '--verify', '--quiet', *history.ATTRIBUTES,
+    repository.run('restore', snapshot.id, '--verify', '--quiet', *history.RESTORE,
                    '--target', '%s/%s' % (SCRATCH, claim))
     return 'restored and verified %d files of %s from %s' % (snapshot.files - 1, claim, history.describe(snapshot))
 

@@ -68,7 +68,7 @@ class Volume:
     def is_empty(self) -> bool:
         """Empty folders don't count, because the kubelet creates one for each `subPath`."""
         return all(entry.name == 'lost+found' or entry.name.startswith(PREFIX) or has_no_files(entry)
-                   for entry in os.scandir(self.path))
+                   for entry in list(os.scandir(self.path)))
 
     def root(self) -> str:
         """Returns the owner and the mode of the volume's own folder, which a snapshot of its content lacks."""

@@ -47,10 +47,10 @@ export default tseslint.config(
     },
   },
   { files: ['test/e2e/**'], rules: { 'no-useless-assignment': 'off', 'preserve-caught-error': 'off' } },
-  { files: ['**/*.{js,mjs}'], languageOptions: { globals: globals.node } },
+  { files: ['**/*.{js,cjs,mjs}'], languageOptions: { globals: globals.node } },
   { files: ['apps/*/frontend/**/*.js', 'docs/site/site.test.mjs', 'docs/site/.vitepress/theme/*.mjs'], languageOptions: { globals: globals.browser } },
   {
-    files: ['**/*.js'],
+    files: ['**/*.{js,cjs}'],
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
 );

@@ -7,7 +7,7 @@ export const ODD_FILES: [name: string, content: string | Buffer, documents: unkn
   ['quoted lines without indentation', 'a:\n  b: "c\nd\n\ne"\n  f: \'g\n\'', [{ a: { b: 'c d\ne', f: 'g ' } }]],
   ['a block scalar at the end of the file', 'a: |\n  b', [{ a: 'b\n' }]],
   ['numbers', '[1_000, 089, 0644, 0o17, 0x1F, -.5, 1., 1e999, _1]', [[1000, 89, 420, 15, 31, -0.5, 1, '1e999', '_1']]],
-  ['keys that aren\'t strings', '{on: a, 010: b, 1.10: c}', [{ 'true': 'a', '8': 'b', '1.1': 'c' }]],
+  ['keys that aren\'t strings', '{on: a, 010: b, 1.10: c}', [{ true: 'a', 8: 'b', 1.1: 'c' }]],
   ['a merge', '<<: [{a: 2}, {a: 3, b: 4}]\nb: 5', [{ a: 2, b: 5 }]],
   ['two equal keys', 'a: {b: 1}\na: {c: 2}', [{ a: { c: 2 } }]],
   ['the key __proto__', '__proto__: {a: 1}', JSON.parse('[{"__proto__": {"a": 1}}]')],

@@ -86,7 +86,7 @@ function itemsOf({ workloads, claims, objects, cluster }: Topology, meter: Meter
     ...claims.map((claim) => item(claim, 'PersistentVolumeClaim', meter.claim(claim))),
     ...objects.ofType('Service').filter(({ spec }) => spec.type === 'LoadBalancer')
       .map(({ metadata }) => item(metadata as Pick<Item, 'namespace' | 'name'>,
-      'LoadBalancer', meter.loadBalancer())),
+        'LoadBalancer', meter.loadBalancer())),
   ];
 }
 

@@ -88,10 +88,10 @@ export class ClusterReader {
     const known = await this.withAll(objects.map(resourceOf));
     const references = objects.filter((object) => object.metadata.name && known.has(resourceOf(object)))
       .map((object) => ({
-      resource: { ...known.get(resourceOf(object))!, apiVersion: object.apiVersion },
-      name: object.metadata.name,
-      namespace: object.metadata.namespace || namespace,
-    }));
+        resource: { ...known.get(resourceOf(object))!, apiVersion: object.apiVersion },
+        name: object.metadata.name,
+        namespace: object.metadata.namespace || namespace,
+      }));
     return references.length === 0 ? { objects: [], refusals: [] } : this.reads.find(references);
   }
 

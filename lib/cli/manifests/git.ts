@@ -1,16 +1,11 @@
 import { posix, relative, sep } from 'path';
-import { outputOf } from '../system';
+import { git, outputOf } from '../system';
 import { InputError } from '../terminal';
 import { SourceFile, checkSize, isIgnored, isManifestName } from './files';
 
 /** Whether the repository of the current folder has a revision. */
 export function isRevision(revision: string): boolean {
-  try {
-    outputOf('git', ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{tree}`]);
-    return true;
-  } catch {
-    return false;
-  }
+  return git('.', 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{tree}`) !== undefined;
 }
 
 /** Reads a file or a folder of a revision, without changing the work tree. The path is relative to the current folder. */

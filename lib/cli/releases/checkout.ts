@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, rmSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
-import { run } from '../system';
+import { git, run } from '../system';
 import { InputError, Terminal } from '../terminal';
-import { git, hasCommit, isCommitName } from './git';
+import { hasCommit, isCommitName } from './git';
 import { changedLockFile, install, linkInstalled } from './packages';
 
 const GIT_SECONDS = 600;

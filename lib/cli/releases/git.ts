@@ -1,13 +1,4 @@
-import { outputOf } from '../system';
-
-/** Returns the output of git, or nothing if it fails, as outside of a repository. */
-export function git(folder: string, ...args: string[]): string | undefined {
-  try {
-    return outputOf('git', ['--no-optional-locks', '-C', folder, ...args]).toString().trim();
-  } catch {
-    return undefined;
-  }
-}
+import { git } from '../system';
 
 /** Returns the commit that a revision names in the repository around a folder, if there is one. */
 export function commitCalled(folder: string, revision: string): string | undefined {

@@ -1,8 +1,9 @@
 import type { KubeObject } from '../../analysis/objects';
 import { DEVELOPMENT, PREVIEW, ProjectStage, mainNamespaceOf, stagesIn } from '../cluster';
 import type { Manifests } from '../manifests';
+import { git } from '../system';
 import type { Harm } from '../terminal';
-import { committedAt, git, hasCommit } from './git';
+import { committedAt, hasCommit } from './git';
 import type { Deploy, NumberedDeploy } from './history';
 import { imagesIn } from './images';
 import { shortCommit, undoneIn } from './past-deploys';

@@ -1,8 +1,9 @@
 import type { KubeObject } from '../../analysis/objects';
 import { constructName, isOfTeam, mainContainerOf } from '../progress/diagnosis';
 import type { ProjectStage, Synthesis } from '../cluster';
+import { git } from '../system';
 import { InputError, Invocation } from '../terminal';
-import { git, hasCommit } from './git';
+import { hasCommit } from './git';
 import type { Deploy, NumberedDeploy } from './history';
 
 /** The manifests would replace an image that a release got from `IMAGE` by the one in the program. */

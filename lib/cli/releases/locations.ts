@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'fs';
 import { basename, dirname, join, relative, resolve, sep } from 'path';
-import { outputOf } from '../system';
+import { git } from '../system';
 
 /** Returns where a path is, in the form of `Source`. The path needn't exist: it may be one of a git revision. */
 export function locationOf(path: string): { location: string; account?: string } {
@@ -26,12 +26,7 @@ function withoutLinks(path: string): string {
 
 /** Returns the last two parts of the origin's URL, without credentials. Mirrors and forks differ in the account. */
 function originAt(folder: string): [repository?: string, account?: string] {
-  try {
-    const url = outputOf('git', ['-C', folder, 'config', 'remote.origin.url']).toString().trim();
-    const path = url.toLowerCase().replace(/(\/?\.git)?\/?$/, '');
-    const [, account, repository] = /(?:([\w.-]+)[/:])?([\w.-]+)$/.exec(path) ?? [];
-    return [repository, account];
-  } catch {
-    return [];
-  }
+  const path = git(folder, 'config', 'remote.origin.url')?.toLowerCase().replace(/(\/?\.git)?\/?$/, '') ?? '';
+  const [, account, repository] = /(?:([\w.-]+)[/:])?([\w.-]+)$/.exec(path) ?? [];
+  return [repository, account];
 }

@@ -46,7 +46,7 @@ export async function readSecretBackup(
   const output = await pod.whileRunning(signal, warn, (name) =>
     session.kubectl.run(['exec', name, `--namespace=${namespace}`, `--container=${CONTAINER}`, '--',
       ...reader.command, at],
-      { seconds: READ_SECONDS }).catch(({ message }) => {
+    { seconds: READ_SECONDS }).catch(({ message }) => {
       throw new InputError(`the backups of the Secrets can't be read: ${message.replace(OF_KUBECTL, '')}`);
     }));
   const backup: { at: string; secrets?: Record<string, Record<string, string>> } = JSON.parse(output);

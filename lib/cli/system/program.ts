@@ -19,3 +19,12 @@ export function outputOf(program: string, args: string[], input = ''): Buffer {
   }
   return stdout;
 }
+
+/** Returns the output of git, or nothing if it fails, as outside of a repository. */
+export function git(folder: string, ...args: string[]): string | undefined {
+  try {
+    return outputOf('git', ['--no-optional-locks', '-C', folder, ...args]).toString().trim();
+  } catch {
+    return undefined;
+  }
+}

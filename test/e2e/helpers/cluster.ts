@@ -86,7 +86,8 @@ export async function find(name: string, ...args: string[]): Promise<KubeObject 
   const found: any = await findStored(name, ...args);
   if (found?.metadata.annotations?.[DECLARATION]) {
     const reports: any = await findStored(`configmap/${reportsName(found.metadata.name)}`, ...args);
-    Object.assign(found.metadata.annotations, reportsOf(found, reports));
+    Object.entries(reportsOf(found, reports))
+      .forEach(([key, value]) => found.metadata.annotations[`cdk8s-patterns/${key}`] = value);
   }
   return found;
 }

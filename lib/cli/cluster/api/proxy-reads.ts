@@ -39,13 +39,13 @@ export class ProxyReads implements Reads {
     const groups: ApiGroup[] = responses.flatMap((response) => JSON.parse(bodyOf(response)).items);
     const all = groups.flatMap(({ metadata: { name }, versions = [] }) =>
       versions.flatMap(({ version, resources = [] }) =>
-      resources.filter(({ responseKind }) => responseKind?.kind).map(({ resource, scope, responseKind }) => ({
-        apiVersion: name ? `${name}/${version}` : version,
-        kind: responseKind!.kind,
-        plural: resource,
-        namespaced: scope === 'Namespaced',
-        group: name,
-      }))));
+        resources.filter(({ responseKind }) => responseKind?.kind).map(({ resource, scope, responseKind }) => ({
+          apiVersion: name ? `${name}/${version}` : version,
+          kind: responseKind!.kind,
+          plural: resource,
+          namespaced: scope === 'Namespaced',
+          group: name,
+        }))));
     return [...Map.groupBy(all, ({ kind, group }) => `${kind}.${group}`).values()].map(([{ group: _, ...one }]) => one);
   }
 

@@ -6,7 +6,8 @@ import {
 } from '../../../analysis/updates';
 import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, ProjectStage, Session, checkManifests, liveObjects, openSession } from '../../cluster';
 import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';
-import { commitCalled, forgottenImage, git, readHistory, withCheckout } from '../../releases';
+import { commitCalled, forgottenImage, readHistory, withCheckout } from '../../releases';
+import { git } from '../../system';
 import { Command, ExitCode, InputError, Invocation, formatOption } from '../../terminal';
 import { markdown } from './markdown';
 import { sarif } from './sarif';

@@ -1,6 +1,6 @@
 import { existsSync } from 'fs';
 import { dirname, join, relative, resolve, sep } from 'path';
-import { git } from '../../releases';
+import { git } from '../../system';
 import { Files, Project, replaced, templateFile } from './project';
 import type { Variant } from './variant';
 

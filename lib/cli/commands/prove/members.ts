@@ -20,7 +20,7 @@ export async function readyMembers(kubectl: KubectlCall, instance: Instance): Pr
     const name = reportsName(instance.name);
     const status = instance.objects.some(({ metadata }) => metadata.name === name)
       ? JSON.parse(await kubectl(['get', `configmap/${name}`, '--output=json'])) : undefined;
-    const reasons = objects.flatMap((object) => reportsOf(object, status)['cdk8s-patterns/why'] || []);
+    const reasons = objects.flatMap((object) => reportsOf(object, status).why || []);
     throw new Error([...problems, ...reasons].join('; '));
   }
   return members;

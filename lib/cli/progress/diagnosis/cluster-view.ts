@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, Provider, idFor, namespaceOf, providersIn, reportsName, reportsOf,
+  KubeObject, ObjectSet, Provider, Reports, idFor, namespaceOf, providersIn, reportsName, reportsOf,
 } from '../../../analysis/objects';
 import { Network, networkOf } from '../../../analysis/reachability';
 
@@ -99,7 +99,7 @@ export class ClusterView {
   }
 
   /** Returns what the controller of a workload reports. */
-  public reportsOf(workload: KubeObject): { [annotation: string]: string } {
+  public reportsOf(workload: KubeObject): Reports {
     return reportsOf(workload, this.find('ConfigMap', reportsName(workload.metadata.name), workload));
   }
 

@@ -1,11 +1,10 @@
-import { DECLARED, KubeObject, componentOf, typeOf } from '../../../analysis/objects';
+import { KubeObject, componentOf, typeOf } from '../../../analysis/objects';
 import { ClusterView, conditionOf } from './cluster-view';
 import { hasEnded, isReady } from './pods/pod-state';
 
 /** The type of a database of CloudNativePG. */
 export const OPERATOR_CLUSTER = 'Cluster.postgresql.cnpg.io';
 /** The annotation in which a controller confirms the digest of an apply and the generation. */
-const APPLIED = 'cdk8s-patterns/applied';
 const REVISION = 'deployment.kubernetes.io/revision';
 
 /** How far the rollout of a workload is. */
@@ -33,8 +32,8 @@ export const isRunningJob = (job: KubeObject): boolean => !hasFailed(job) && con
 
 /** Whether the controller of a StatefulSet has finished the latest apply, or there is no such controller. */
 export function isConfirmed(view: ClusterView, set: KubeObject): boolean {
-  const [annotations, { generation }] = [view.reportsOf(set), set.metadata];
-  return annotations[DECLARED] === undefined || annotations[APPLIED] === `${annotations[DECLARED]}/${generation}`;
+  const [{ declared, applied }, { generation }] = [view.reportsOf(set), set.metadata];
+  return declared === undefined || applied === `${declared}/${generation}`;
 }
 
 /** Returns the progress of a Deployment, a StatefulSet, a DaemonSet, or a database of CloudNativePG. */
@@ -70,7 +69,7 @@ function ofStatefulSet(view: ClusterView, set: KubeObject): Progress {
   const all = view.ownedBy(set, 'Pod');
   const ordinalOf = (pod: KubeObject): number => Number(pod.metadata.name.split('-').pop()) - (ordinals?.start ?? 0);
   const members = staying(all).filter((pod) => ordinalOf(pod) < wanted);
-  const isControlled = updateStrategy?.type === 'OnDelete' && view.reportsOf(set)[DECLARED] !== undefined && componentOf(set) !== 'stateful';
+  const isControlled = updateStrategy?.type === 'OnDelete' && view.reportsOf(set).declared !== undefined && componentOf(set) !== 'stateful';
   const pods = members.filter((pod) => (isControlled && isConfirmed(view, set)) || ordinalOf(pod) < (updateStrategy?.rollingUpdate?.partition ?? 0)
     || pod.metadata.labels?.['controller-revision-hash'] === status.updateRevision);
   const ready = members.filter(isReady).length;

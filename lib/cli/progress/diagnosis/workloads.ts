@@ -34,18 +34,18 @@ export function diagnoseWorkload(view: ClusterView, workload: KubeObject): Diagn
 }
 
 function reportsOfController(view: ClusterView, workload: KubeObject, isPending: boolean): Diagnosis[] {
-  const annotations = view.reportsOf(workload);
-  const failure = parsed(annotations['cdk8s-patterns/apply-failed']);
+  const reports = view.reportsOf(workload);
+  const failure = parsed(reports['apply-failed']);
   if (workload.spec.replicas === 0) {
     return [];
   }
-  if (failure?.declared === annotations[DECLARED] && !isConfirmed(view, workload)) {
+  if (failure?.declared === reports.declared && !isConfirmed(view, workload)) {
     const prop = PROPS.get(failure.reason);
     const solutions = prop === undefined ? [] : [{ prop, advice: `correct ${prop} as the controller reports` }];
     return [{ state: 'failed', cause: 'apply-failed', message: `the controller reports ${failure.reason}`, evidence: [failure.message], solutions }];
   }
   const state = isPending ? 'waiting' : 'done';
-  const { 'cdk8s-patterns/why': why, 'cdk8s-patterns/import': phase = 'done', 'cdk8s-patterns/import-status': details } = annotations;
+  const { why, 'import': phase = 'done', 'import-status': details } = reports;
   return [
     ...why ? [{ state, cause: 'controller', message: withoutFalseAlarms(view, workload, why) } as const] : [],
     ...phase === 'done' ? [] : [{ state, cause: 'import', message: `the import is in the phase ${phase}`, evidence: details?.split('\n') } as const],

@@ -14,7 +14,16 @@ from unittest import mock
 
 from cdk8s_patterns.backup import path_lease
 from cdk8s_patterns.backup.restic import (
-    history, listing, past_files, path_keeper, repository, restic_lease, secret_job, volume, volume_backup)
+    history,
+    listing,
+    past_files,
+    path_keeper,
+    repository,
+    restic_lease,
+    secret_job,
+    volume,
+    volume_backup,
+)
 from programs import LIB
 
 PROGRAM = os.environ.get('RESTIC_PROGRAM')

@@ -16,7 +16,7 @@ def dump(config: dict, claim: str, at: str, path: str) -> None:
     repository = Repository(config['backup']['location'], claim)
     snapshot = history.as_of(repository, at)
     print('reading %s' % history.describe(snapshot), file=sys.stderr)
-    node = {'type': 'dir'} if path == '/' else node_at(repository, snapshot, path)
+    node: dict = {'type': 'dir'} if path == '/' else node_at(repository, snapshot, path)
     with repository.start('dump', '--no-lock', snapshot.id, path) as content:
         if node['type'] == 'dir':
             shutil.copyfileobj(content, sys.stdout.buffer, BUFFER_BYTES)

@@ -21,7 +21,7 @@ def derived(config: dict, status: dict, store_problem: Optional[str]) -> Dict[st
         return {**{key: None for key in status if key.startswith(tuple(SUBJECTS))}, 'scope': scope}
     entries: dict = {'scope': scope}
     for task in tasks_of(config):
-        successes = [status.get(name + '.success') for name in names_of(config, task)]
+        successes = [status.get(name + '.success') or {} for name in names_of(config, task)]
         entries[task + '.success'] = min(successes, key=lambda one: one['at']) if all(successes) else None
     entries['backup.first'] = status.get('backup.first') or entries['backup.success']
     problems = [failure(config, status, task) or overdue(config, entries, task) for task in tasks_of(config)]

@@ -85,4 +85,4 @@ class Volume:
 
 
 def has_no_files(entry: os.DirEntry) -> bool:
-    return entry.is_dir(follow_symlinks=False) and all(map(has_no_files, os.scandir(entry)))
+    return entry.is_dir(follow_symlinks=False) and all(map(has_no_files, list(os.scandir(entry.path))))

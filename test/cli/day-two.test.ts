@@ -22,7 +22,8 @@ const SERVER = 'https://live.invalid';
 async function withCluster(items: KubeObject[], line: string) {
   const folder = folderWith({
     'kubectl': '#!/bin/sh\ncd "$(dirname "$0")"\nshift\necho "$@" >> calls\n[ "$1" != exec ] || exit 7\ncat "$1"\n',
-    'api-resources': 'statefulsets sts apps/v1 true StatefulSet\n', 'get': { items }, 'create': '{}', 'calls': '',
+    'api-resources': 'statefulsets sts apps/v1 true StatefulSet\nsecrets v1 true Secret\n',
+    'get': { items }, 'create': '{}', 'calls': '',
     'config': { contexts: [{ name: 'a', context: { cluster: 'a' } }], clusters: [{ name: 'a', cluster: { server: SERVER } }] },
   });
   chmodSync(join(folder, 'kubectl'), 0o755);

@@ -30,6 +30,7 @@ export class ObjectSet {
   public readonly workloads: KubeObject[];
   private readonly byId: Map<string, KubeObject>;
   private readonly byType = new Map<string, KubeObject[]>();
+  private readonly results = new Map<string, Map<string, any>>();
   private byPodLabel?: LabelIndex<KubeObject>;
 
   constructor(public readonly all: KubeObject[]) {
@@ -48,6 +49,11 @@ export class ObjectSet {
       }
       return this.byType.get(type)!;
     });
+  }
+
+  /** Returns the result of a search in these objects, which runs once for each input. */
+  public remembered<T>(search: string, input: string, run: () => T): T {
+    return this.results.getOrInsertComputed(search, () => new Map()).getOrInsertComputed(input, run);
   }
 
   /** Returns the workloads whose pods a Service selects. */

@@ -1,3 +1,4 @@
+import timers from 'timers/promises';
 import { aChart, aDatabase, aKeyValueStore, objectsOf } from '../../given';
 import { folderWith, invoke } from '../invoke';
 import { SimulatedCluster } from './simulated-cluster';
@@ -10,6 +11,13 @@ const ONE = '--scenario=delete-primary';
 
 beforeEach(() => {
   jest.useFakeTimers();
+  // the fake timers don't include this module
+  jest.spyOn(timers, 'setTimeout').mockImplementation((ms, _, { signal } = {}) => new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const stop = () => [clearTimeout(timer), reject(signal!.reason)];
+    const timer = setTimeout(() => resolve(signal?.removeEventListener('abort', stop)), ms);
+    signal?.addEventListener('abort', stop);
+  }));
   mockCluster = new SimulatedCluster();
 });
 afterEach(() => jest.useRealTimers());

@@ -61,6 +61,7 @@ class Pods(unittest.TestCase):
 
 class Results(unittest.TestCase):
     def derived(self, **status):
+        status = {'volumes_0_ready': {}, 'volumes_1_ready': {}, **status}
         return results.derived(CONFIG, {key.replace('_', '-', 1).replace('_', '.'): value
                                         for key, value in status.items()}, None)
 
@@ -77,6 +78,11 @@ class Results(unittest.TestCase):
         ]:
             with self.subTest(why):
                 self.assertIn(why, self.derived(backup_0_success=entry(), **status)['why'])
+
+    def test_a_volume_that_waits_has_only_the_reason_of_the_store(self):
+        status = {**READY, 'backup-0.failure': entry()}
+
+        self.assertEqual('no such bucket', results.derived(CONFIG, status, 'no such bucket')['why'])
 
     def test_the_metrics_show_the_failure_of_one_member(self):
         lines = results.metrics(CONFIG, {'backup-1.failure': entry()}).splitlines()

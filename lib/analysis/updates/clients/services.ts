@@ -13,8 +13,6 @@ export interface NamedService {
   readonly port?: number;
 }
 
-/** By namespace and text: many pods mount the same large files. */
-const NAMED = new WeakMap<ObjectSet, Map<string, Map<string, NamedService[]>>>();
 /** Labels that controllers add to running pods, so that no template has them. */
 const RUN_TIME_LABEL = /role$|pod-name$|pod-index$|template-hash$|active$/i;
 /** A host with an optional port, and what precedes it in a URL. The bounds keep the search linear. */
@@ -42,8 +40,8 @@ export function backendsOf(service: KubeObject, network: Network, wanted?: unkno
 
 /** Returns the Services that a setting names as a host. A word that only equals the name of a Service isn't enough. */
 export function servicesIn(text: string, namespace: string, objects: ObjectSet): NamedService[] {
-  return NAMED.getOrInsertComputed(objects, () => new Map()).getOrInsertComputed(namespace, () => new Map())
-    .getOrInsertComputed(text, () => search(text, namespace, objects));
+  // many pods mount the same large files
+  return objects.remembered(`Services in ${namespace}`, text, () => search(text, namespace, objects));
 }
 
 function search(text: string, namespace: string, objects: ObjectSet): NamedService[] {

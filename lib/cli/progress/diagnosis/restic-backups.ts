@@ -27,8 +27,9 @@ export function diagnoseResticStatus(view: ClusterView, status: KubeObject): Dia
     ];
   });
   const why: string | undefined = parsed(status.data?.why);
-  // an earlier failure is no reason for the wait
-  return [...waits, ...why ? [{ state: 'done', cause: 'controller', message: why } as const] : []];
+  const state = waits.length > 0 ? 'waiting' : 'done';
+  return [...why ? [{ state, cause: state === 'done' ? 'controller' : 'restoring', message: why } as const] : [],
+    ...waits];
 }
 
 /** The pod retries by itself, so its faults fail nothing. */

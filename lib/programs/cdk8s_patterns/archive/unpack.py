@@ -35,7 +35,7 @@ class Entry(tarfile.TarInfo):
             raise tarfile.ReadError(str(error)) from None
 
 
-def unpack(folder: str, source: io.BufferedReader, replaces: bool) -> str:
+def unpack(folder: str, source: 'io.BufferedReader[io.FileIO]', replaces: bool) -> str:
     with staging(folder) as stage:
         try:
             folders, count = extract(source, stage)
@@ -86,7 +86,7 @@ def clear(folder: str) -> None:
             os.unlink(entry)
 
 
-def extract(source: io.BufferedReader, stage: str) -> Tuple[Dict[str, tarfile.TarInfo], int]:
+def extract(source: 'io.BufferedReader[io.FileIO]', stage: str) -> Tuple[Dict[str, tarfile.TarInfo], int]:
     """Returns the folders, whose attributes aren't set yet, and the number of the other entries."""
     stream = gzip.GzipFile(fileobj=source) if source.peek(len(GZIP)).startswith(GZIP) else source
     folders, count = {}, 0
@@ -182,6 +182,7 @@ def is_same(kind: int, paths: List[str]) -> bool:
 
 if __name__ == '__main__':
     try:
-        print(unpack(sys.argv[1], open(sys.stdin.fileno(), 'rb', BUFFER_BYTES), bool(sys.argv[2])), file=sys.stderr)
+        source = io.BufferedReader(io.FileIO(sys.stdin.fileno()), BUFFER_BYTES)
+        print(unpack(sys.argv[1], source, bool(sys.argv[2])), file=sys.stderr)
     except OSError as error:
         sys.exit(str(error))

@@ -24,7 +24,10 @@ def derived(config: dict, status: dict, store_problem: Optional[str]) -> Dict[st
         successes = [status.get(name + '.success') or {} for name in names_of(config, task)]
         entries[task + '.success'] = min(successes, key=lambda one: one['at']) if all(successes) else None
     entries['backup.first'] = status.get('backup.first') or entries['backup.success']
-    problems = [failure(config, status, task) or overdue(config, entries, task) for task in tasks_of(config)]
+    # an earlier failure is no reason for the wait of a new volume
+    waits = 'pods' in config and any(name + '.ready' not in status for name in names_of(config, 'volumes'))
+    problems = [failure(config, status, task) or overdue(config, entries, task) for task in tasks_of(config)
+                if not waits]
     return {**entries, 'why': '; '.join(filter(None, [store_problem, *problems])) or None}
 
 

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { Chart, Duration, Size } from 'cdk8s';
 import {
@@ -32,7 +32,8 @@ export function writeShop(folder: string, namespace: string, version: Version, i
   if (isChart) {
     mkdirSync(join(folder, 'templates'));
     writeFileSync(join(folder, 'Chart.yaml'), 'apiVersion: v2\nname: shop\nversion: 1.0.0\n');
-    writeFileSync(join(folder, 'templates/shop.yaml'), '{{ .Files.Get "objects/shop.k8s.yaml" }}');
+    const files = readdirSync(join(folder, 'objects')).map((file) => `{{ .Files.Get "objects/${file}" }}`);
+    writeFileSync(join(folder, 'templates/shop.yaml'), files.join('\n---\n'));
   }
 }
 

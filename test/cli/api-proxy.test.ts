@@ -45,10 +45,10 @@ function standIn(answers: object, files = {}): string {
   return folder;
 }
 
-async function aCluster(answers: object, files = {}) {
+async function aCluster(answers: object, files = {}, options: object = { context: 'live' }) {
   const [folder, warn] = [standIn(answers, files), jest.fn()];
   jest.replaceProperty(process, 'env', { ...process.env, KUBECTL: join(folder, 'kubectl') });
-  const kubectl = new Kubectl({ context: 'live' }, warn);
+  const kubectl = new Kubectl(options, warn);
   const cluster = await ClusterReader.ofBuiltIn(kubectl);
   const requests = () => readFileSync(join(folder, 'requests'), 'utf8').trim().split('\n');
   return { kubectl, cluster, folder, warn, requests };
@@ -82,11 +82,24 @@ describe('the proxy', () => {
       .toMatchObject([{ length: 1 }, { length: 1 }]);
   });
 
+  test('of the current context serves that context by its name, and keeps it after a restart', async () => {
+    const { kubectl, cluster, folder } = await aCluster({ [PODS]: [listOf('a')] }, {}, {});
+    const early = kubectl.proxy();
+
+    kubectl.nameCurrentContext('live');
+    kubectl.use('live');
+    process.kill(proxyIn(folder).pid, 'SIGINT');
+
+    expect(await cluster.list(['Pod'], 'shop')).toHaveLength(1);
+    expect([kubectl.proxy() === early, proxyIn(folder).args[0]]).toEqual([true, '--context=live']);
+  });
+
   test('ends with a command that is killed, and leaves no socket', async () => {
     const folder = standIn({});
     const source = join(__dirname, '../../lib/cli/cluster/api/proxy.ts');
     const program = `const { ApiProxy } = require(${JSON.stringify(source)});
-      new ApiProxy({ command: [process.argv[1]], env: process.env, onMessage() {} }).isServing().then(console.log);
+      new ApiProxy({ command: () => [process.argv[1]], env: process.env, onMessage() {} })
+        .isServing().then(console.log);
       setInterval(() => {}, 1000);`;
     const command = spawn(process.execPath, ['-r', 'ts-node/register', '-e', program, join(folder, 'kubectl')]);
     expect(`${await once(command.stdout, 'data')}`).toContain('true');

@@ -36,12 +36,13 @@ export class Kubectl {
   private readonly env = withoutPreferences();
   private readonly shown = new Set<string>();
   private readonly proxies = new Map<string | undefined, ApiProxy>();
+  private current?: string;
 
   constructor(private options: { readonly [name: string]: any }, private readonly warn: (line: string) => void) {}
 
   /** The arguments that select the cluster. */
   public get flags(): string[] {
-    return Object.keys(KUBECTL_OPTIONS).filter((name) => this.options[name]).map((name) => `--${name}=${this.options[name]}`);
+    return flagsOf(this.options);
   }
 
   /** The name of the pinned context. In a pod, there is none. */
@@ -76,11 +77,19 @@ export class Kubectl {
     return { stdout, errors: code !== 0 && errors.length === 0 ? ['no response'] : errors };
   }
 
-  /** Returns the proxy of the pinned context, which starts at the first call. */
-  public proxy(): ApiProxy {
+  /** Returns the proxy of a context, which starts at the first call. Without a name, it is that of the current one. */
+  public proxy(context = this.context): ApiProxy {
     const onMessage = (text: string): void => this.show(messagesIn(text, false).others);
-    return this.proxies.getOrInsertComputed(this.context, () =>
-      new ApiProxy({ command: [this.program, ...this.flags], env: this.env, onMessage }));
+    const command = (): string[] => [this.program, ...flagsOf({ ...this.options, context: context ?? this.current })];
+    return this.proxies.getOrInsertComputed(context, () => new ApiProxy({ command, env: this.env, onMessage }));
+  }
+
+  /** Lets the proxy of the current context, which may have started before its name was known, serve that name. */
+  public nameCurrentContext(name: string | undefined): void {
+    this.current = name;
+    if (this.proxies.has(undefined) && !this.proxies.has(name)) {
+      this.proxies.set(name, this.proxies.get(undefined)!);
+    }
   }
 
   /** Runs kubectl with the streams of this process, and returns its exit code. */
@@ -144,6 +153,10 @@ export class Kubectl {
     return this.run(['config', 'view', '--minify', `--output=${format}`])
       .then((output) => output.trim(), (error) => NO_CONTEXT.test(error.message) ? undefined : Promise.reject(error));
   }
+}
+
+function flagsOf(options: { readonly [name: string]: string | undefined }): string[] {
+  return Object.keys(KUBECTL_OPTIONS).filter((name) => options[name]).map((name) => `--${name}=${options[name]}`);
 }
 
 const verbOf = (args: string[]): string => args.find((word) => !word.startsWith('-'))!;

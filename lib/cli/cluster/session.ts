@@ -131,6 +131,8 @@ async function placeOfStage(
   stage: ProjectStage, kubectl: Kubectl, invocation: Invocation, purpose: Purpose,
 ): Promise<Place> {
   const [{ options, warn }, { name, target }, { manifests = [] }] = [invocation, stage, purpose];
+  // that of the likeliest context starts while the kubeconfig is read, and sends nothing by itself
+  kubectl.proxy(options.context ?? stage.targets.contextOf(name));
   const contexts = await contextsOf(kubectl);
   const named = target && options.context === undefined ? undefined : contextCalled(options.context, contexts);
   const given = purpose.ownNamespace === undefined ? options.namespace : undefined;

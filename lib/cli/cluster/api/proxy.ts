@@ -20,7 +20,8 @@ exec "$@" 3<&-`;
 
 /** How kubectl is started for one context. */
 export interface ProxyProps {
-  readonly command: string[];
+  /** Returns the program with its flags, for each start. */
+  readonly command: () => string[];
   readonly env: NodeJS.ProcessEnv;
   /** Gets the standard error, which has the messages of a credential plugin. */
   readonly onMessage: (text: string) => void;
@@ -74,7 +75,7 @@ export class ApiProxy {
     const folder = mkdtempSync(join(tmpdir(), 'api-'));
     const socket = join(folder, 'socket');
     const args = ['proxy', `--unix-socket=${socket}`, '--append-server-path', '--reject-methods=POST,PUT,PATCH,DELETE'];
-    const child = spawn('/bin/sh', ['-c', WITH_WATCHDOG, folder, ...command, ...args],
+    const child = spawn('/bin/sh', ['-c', WITH_WATCHDOG, folder, ...command(), ...args],
       { env, stdio: [isatty(0) ? 'inherit' : 'ignore', 'pipe', 'pipe', 'pipe'] });
     const [, stdout, stderr, watchdog] = child.stdio as unknown as Socket[];
     child.once('exit', () => watchdog.destroy());

@@ -25,6 +25,9 @@ export async function contextOf(
     ...matching,
     ...possible.filter(({ isCurrent }) => isCurrent),
   ]);
+  // the current context can change between two starts of kubectl, so its address must prove the cluster too
+  matching.filter(({ isCurrent, twins }) => isCurrent && !twins?.length)
+    .forEach(({ name }) => kubectl.nameCurrentContext(name));
   const [others, errors]: [Identified[], Error[]] = [[], []];
   for (const candidate of candidates) {
     const context = await identified(kubectl, candidate, namespace).catch((error: Error) => error);

@@ -112,6 +112,16 @@ describe('the proxy', () => {
     expect(existsSync(dirname(socket))).toBe(false);
   });
 
+  test('is replaced by calls of kubectl on a read-only file system', async () => {
+    const fs = jest.requireActual('fs');
+    const real = fs.mkdtempSync;
+    jest.spyOn(fs, 'mkdtempSync').mockImplementationOnce(real).mockImplementationOnce(() => {
+      throw new Error('EROFS');
+    });
+
+    expect(await (await aCluster({})).cluster.list(['Pod'], 'shop')).toEqual([{ kind: 'Pod' }]);
+  });
+
   test('is replaced by calls of kubectl if its socket is on another machine', async () => {
     const { cluster } = await aCluster({}, { remote: '' });
 
@@ -149,7 +159,7 @@ describe('a read through the proxy', () => {
       .toEqual([PODS, '/apis/acme.io/v1/gadgets?', '/apis/acme.io/v2/namespaces/shop/widgets?']);
   });
 
-  test('tells a missing object from a refusal', async () => {
+  test('distinguishes a missing object from a refusal', async () => {
     const { cluster } = await aCluster({ '/api/v1/namespaces/other/secrets/keys': [refusal('secrets')],
       [PODS]: [refusal('pods')] });
 

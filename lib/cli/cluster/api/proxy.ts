@@ -37,10 +37,10 @@ export class ApiProxy {
 
   public constructor(private readonly props: ProxyProps) {
     // Node.js can't connect to such a socket on Windows
-    this.socket = process.platform === 'win32' ? Promise.resolve(undefined) : this.start();
+    this.socket = process.platform === 'win32' ? Promise.resolve(undefined) : this.start().catch(() => undefined);
   }
 
-  /** It doesn't serve if a wrapper runs kubectl on another machine, or as another user. */
+  /** It doesn't serve if a wrapper runs kubectl on another machine or as another user, or without a folder. */
   public async isServing(): Promise<boolean> {
     return await this.socket !== undefined;
   }

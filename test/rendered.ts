@@ -25,7 +25,8 @@ export function keepRendered(scope: IConstruct, all: any[]): void {
     return;
   }
   const objects = [...added.values()];
-  const ours = objects.map(toYaml).join('---\n');
+  // in jest, structuredClone returns objects of another realm, which js-yaml doesn't take for plain ones
+  const ours = objects.map((object) => toYaml(JSON.parse(JSON.stringify(object)))).join('---\n');
   const texts = isPatternApp ? [ours] : [ours, Yaml.stringify(...objects)];
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, `${digestOf(texts.join())}.json`), JSON.stringify({ Objects: objects, Texts: texts }));

@@ -1,2 +1,1 @@
-/* global module */
 module.exports = { apps: [{ name: 'directus', script: 'cli.js', args: ['start'], exec_mode: 'cluster', autorestart: false }] };

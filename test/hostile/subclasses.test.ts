@@ -84,9 +84,11 @@ describe('a member of a construct whose type is required has a value', () => {
 
   test.each(constructs())('in %s, also with one pod and an existing ServiceAccount', (name) => {
     const hasAccount = testCases.props(api[propsOf(name).type.fqn!]).some((prop) => prop.name === 'account');
-    const props = hasAccount ? { account: library.Account.existing('mine') } : {};
+    // without one, as in a stage without a store, it creates nothing, and `cronJob` throws
+    const needed = name === 'FolderBackup' ? { backup: { store: library.BackupStore.snapshots() } } : {};
+    const props = hasAccount ? { account: library.Account.existing('mine') } : needed;
 
-    expect(missing(build(name, (library as any)[name]), name)).toEqual([]);
+    expect(missing(build(name, (library as any)[name], needed), name)).toEqual([]);
     expect(missing(build(name, (library as any)[name], props, inDevelopment()), name)).toEqual([]);
   });
 

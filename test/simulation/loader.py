@@ -42,7 +42,8 @@ class MutatedModule(importlib.machinery.SourceFileLoader):
             root, file = ROOT / 'test', ROOT / 'test' / mutation.file
         else:
             root = PACKAGE.parent
-            [file] = [one for folder in (engine.partition('_')[0], *SHARED) for one in (PACKAGE / folder).rglob(mutation.file)]
+            [file] = [one for folder in (engine.partition('_')[0], *SHARED) for one in (PACKAGE / folder).rglob(mutation.file)
+                  if one.parent.name != 'restic']
         super().__init__('.'.join(file.relative_to(root).with_suffix('').parts), str(file))
         source = file.read_text()
         if source.count(mutation.old) != 1:

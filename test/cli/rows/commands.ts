@@ -17,6 +17,7 @@ cd "$(dirname "$0")"
 export PATH="$PWD:$PATH:${dirname(server.program('any'))}"
 for ((call = 1; ; call++)); do mkdir "call-$call" 2> /dev/null && break; done
 answer() {
+  [[ "$*" == *"get secret"* ]] && { printf c2VjcmV0; return; }
   while [ "$1" != -- ]; do shift; done; shift
   set -- "\${@//\\/run\\/mysqld\\/mysqld.sock/${server.folder}/socket}"
   set -- "\${@//\\/dev\\/shm\\/system-passwords\\/superuser//dev/null}"
@@ -44,7 +45,7 @@ export function podOf(server: Server, stage = 'production'): Pod & { interrupt(f
   if (server.engine === 'mysql') {
     server.sql(`create user if not exists shop identified by 'secret'; grant all on shop.* to shop;`);
   }
-  const cluster = { find: async () => [{ data: { password: btoa('secret') } }] };
+  const cluster = { find: async () => [{ data: { password: await kubectl.run(['get', 'secret']) } }] };
   return {
     session: { kubectl, cluster, namespace: 'shop', stage: { name: stage } } as unknown as Session,
     name: 'shop',

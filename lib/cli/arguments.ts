@@ -24,7 +24,7 @@ export function lineOf(argv: string[]): Line {
   return { leading: argv.slice(0, start), name, rest };
 }
 
-/** Whether the user requests the help of this program, and not for that of a program that it runs. */
+/** Whether the user requests the help of this program, and not that of a program that it runs. */
 export function asksForHelp({ name, rest }: Line, command?: Command): boolean {
   if (command === undefined) {
     return HELP.includes(name!);

@@ -1,12 +1,13 @@
 import { text } from 'stream/consumers';
-import { KubeObject, containersOf, groupOf } from '../../analysis/objects';
+import { KubeObject, containersOf } from '../../analysis/objects';
 import { listed } from '../../analysis/updates';
 import { KubectlReads } from './api/kubectl-reads';
 import { ProxyReads } from './api/proxy-reads';
-import { Answer, ApiResource, ListOptions, PodLogOptions, Reads, resourcesIn } from './api/reads';
+import { Answer, ApiResource, ListOptions, PodLogOptions, Reads, resourceOf, resourcesIn } from './api/reads';
 import type { Kubectl } from './kubectl';
-import { RequestError } from './request-error';
+import { unreadable } from './request-error';
 
+export { resourceOf };
 export type { PodLogOptions };
 
 /** The resources that commands read without discovery. */
@@ -21,11 +22,6 @@ statefulsets apps/v1 true StatefulSet
 cronjobs batch/v1 true CronJob
 jobs batch/v1 true Job`);
 const LOG_SECONDS = 20;
-
-/** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
-export function resourceOf({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
-  return [kind, groupOf({ apiVersion })].filter(Boolean).join('.');
-}
 
 /** Reads objects and logs from the pinned context. It never writes. */
 export class ClusterReader {
@@ -51,7 +47,7 @@ export class ClusterReader {
     const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(refusal) ?? [];
     const found = this.known.find((one) => resourceOf({ ...one, kind: one.plural }) === plural);
     if (found === undefined) {
-      throw new RequestError(`the cluster can't be read: ${refusal}`);
+      throw unreadable(refusal);
     }
     return resourceOf(found);
   }
@@ -132,7 +128,7 @@ async function readsOf(kubectl: Kubectl): Promise<Reads> {
 
 function complete({ objects, refusals }: Answer): KubeObject[] {
   if (refusals.length > 0) {
-    throw new RequestError(`the cluster can't be read: ${listed(refusals)}`);
+    throw unreadable(listed(refusals));
   }
   return objects;
 }

@@ -38,7 +38,7 @@ export function planOf(inventory: Inventory, options: ReleaseOptions, ofSource: 
   const accepted = new Set(own.flatMap(({ entries }) => entries).filter(({ isLeft }) => isLeft).map(({ object }) => idOf(object)));
   const removed = [...leftovers.prune, ...leftovers.keep.keys()].filter((object) => !isVersioned(object) && !accepted.has(idOf(object)));
   const untracked = untrackedIn(inventory);
-  // the other untracked remain, and continue to serve
+  // the other untracked objects remain, and continue to serve
   removed.push(...untracked.replaced,
     ...untracked.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
   untracked.unreported.forEach((object) =>

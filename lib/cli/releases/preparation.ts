@@ -3,7 +3,7 @@ import {
 } from './rules';
 import { KubeObject, ObjectSet, differences, idFor, idOf, namespaceOf } from '../../analysis/objects';
 import { failures } from '../../analysis/updates';
-import { recordNamespace, resourceOf } from '../cluster';
+import { namespaceCalled, recordNamespace, resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';
 import { ExitCode, InputError, Invocation } from '../terminal';
@@ -147,7 +147,7 @@ export class Preparation {
   private async missingNamespaces({ manifests, live }: LiveState): Promise<KubeObject[]> {
     const empty = this.context.namespacesOf(manifests)
       .filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
-      .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? namespaceCalled(name));
     const existing = new ObjectSet(await this.context.cluster.find(empty));
     return empty.filter((namespace) => !existing.get(idOf(namespace)));
   }

@@ -3,7 +3,7 @@ import { hostname } from 'os';
 import { gunzipSync, gzipSync } from 'zlib';
 import { ChartRecord, repositoryOf } from './rules';
 import type { KubeObject } from '../../analysis/objects';
-import type { ClusterReader } from '../cluster';
+import { ClusterReader, secretCalled } from '../cluster';
 import { InputError } from '../terminal';
 import { Deploy, NumberedDeploy, Result, decodedHistory, encodedHistory, withDeploy } from './history';
 import type { ClusterWriter } from './writer';
@@ -117,8 +117,7 @@ export class RecordStore {
   }
 }
 
-const secretIn = (namespace: string): KubeObject =>
-  ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace } });
+const secretIn = (namespace: string): KubeObject => secretCalled(NAME, namespace);
 
 const holderOf = (secret?: KubeObject): string | undefined => secret?.metadata.annotations?.[HOLDER];
 

@@ -203,7 +203,7 @@ export class Rollout {
 
   /** Without its marks, an object is still protected by the record, so a failure doesn't stop the rollout. */
   private async mark(charts: SourceChart[], live: ObjectSet): Promise<void> {
-    await this.withRetries(() => mark(this.context, charts, live, this.context.options.takeOver))
+    await this.withRetries(() => mark(this.context, charts, live))
       .catch((error) => this.invocation.warn(`warning: not all objects are marked as those of this source: ${error.message}`));
   }
 

@@ -13,7 +13,7 @@ export interface Untracked {
   readonly unrelated: KubeObject[];
 }
 
-/** Finds them in the cluster, with or without a record. None of them is ever pruned. */
+/** Finds the untracked objects in the cluster, with or without a record. None of them is ever pruned. */
 export function untrackedIn(inventory: Inventory): Untracked {
   const { manifests, own, others, elsewhere, live } = inventory;
   const [declared, owners] = [new ObjectSet(manifests), new Owners(inventory)];

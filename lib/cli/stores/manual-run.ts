@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { hasStarted, isOwnedBy } from '../releases/rules';
 import { HIBERNATED, KubeObject, ObjectSet, componentOf, idFor } from '../../analysis/objects';
-import { constructName, hasFailed, isRunningJob } from '../progress/diagnosis';
+import { constructName, hasFailed, isManualRun, isRunningJob } from '../progress/diagnosis';
 import { CHECK_PLACE, Session, nameAndSources, oneCalled, openSession } from '../cluster';
 import { POLL_MS, StatusReader, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';
@@ -29,8 +29,7 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
 
 /** Returns the Jobs of a CronJob that were started manually, and have failed. */
 function failedManualRunsOf(cronJob: KubeObject, live: ObjectSet): KubeObject[] {
-  return live.ofType('Job').filter((job) => isOwnedBy(job, cronJob) && hasFailed(job)
-    && job.metadata.annotations?.['cronjob.kubernetes.io/instantiate'] === 'manual');
+  return live.ofType('Job').filter((job) => isOwnedBy(job, cronJob) && hasFailed(job) && isManualRun(job));
 }
 
 /** Starts a Job from the CronJob of a backup or a drill, and ends with its log and its result. */

@@ -1,9 +1,10 @@
 import { text } from 'stream/consumers';
-import { groupOf } from '../../../analysis/objects';
 import { RunOptions, exitOf } from '../../system';
 import type { Kubectl } from '../kubectl';
 import { RequestError } from '../request-error';
-import { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads, resourcesIn } from './reads';
+import {
+  Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads, resourceOf, resourcesIn,
+} from './reads';
 
 /** A call may be the first of its command, which may include a login in a browser. */
 const WITH_LOGIN = { seconds: 600, mayPrompt: true, showsWarnings: true };
@@ -28,8 +29,8 @@ export class KubectlReads implements Reads {
   }
 
   public list(resources: ApiResource[], { seconds, ...options }: ListOptions): Promise<Answer> {
-    const names = resources.map((one) => [one.kind, groupOf(one)].filter(Boolean).join('.'));
-    return this.get([names.join(), ...flagsOf(options), ...options.namespace ? [] : ['--all-namespaces']], { seconds });
+    const flags = [...flagsOf(options), ...options.namespace ? [] : ['--all-namespaces']];
+    return this.get([resources.map(resourceOf).join(), ...flags], { seconds });
   }
 
   public find(references: ObjectReference[]): Promise<Answer> {

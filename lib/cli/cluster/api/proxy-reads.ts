@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'http';
 import { text } from 'stream/consumers';
 import { setTimeout as sleep } from 'timers/promises';
 import type { KubeObject } from '../../../analysis/objects';
-import { RequestError } from '../request-error';
+import { RequestError, unreadable } from '../request-error';
 import type { ApiProxy } from './proxy';
 import type { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads } from './reads';
 
@@ -139,5 +139,3 @@ function messageOf({ code, body }: Response): string {
 }
 
 const failureOf = (response: Response): RequestError => unreadable(messageOf(response));
-
-const unreadable = (cause: string): RequestError => new RequestError(`the cluster can't be read: ${cause}`);

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, groupOf } from '../../../analysis/objects';
 
 /** A kind that the API server has, in one version. */
 export interface ApiResource {
@@ -50,6 +50,11 @@ export interface Reads {
   /** Leaves out the objects that don't exist. */
   find(references: ObjectReference[]): Promise<Answer>;
   log(namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal): AsyncIterable<Buffer>;
+}
+
+/** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
+export function resourceOf({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
+  return [kind, groupOf({ apiVersion })].filter(Boolean).join('.');
 }
 
 /** Parses lines as `kubectl api-resources` prints them. */

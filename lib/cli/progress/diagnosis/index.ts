@@ -6,7 +6,7 @@ export * from './solutions';
 export * from './status';
 export * from './versions';
 export { addedContainer } from './added-containers';
-export { newestOf } from './jobs';
+export { newestOf, isManualRun } from './jobs';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { OPERATOR_CLUSTER, constructName, hasFailed, isRunningJob, progressOf } from './progress';

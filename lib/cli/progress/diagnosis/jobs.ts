@@ -41,11 +41,16 @@ export function diagnoseJob(view: ClusterView, job: KubeObject): Diagnosis[] {
   return [...found.filter(({ cause }) => cause !== 'starting'), running];
 }
 
+/** Whether a Job was created from its CronJob by `kubectl create job`. */
+export function isManualRun({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.['cronjob.kubernetes.io/instantiate'] === 'manual';
+}
+
 /** Diagnoses the latest run of a CronJob. It is no part of an apply, so only a manual run counts, and only for a whole namespace. */
 export function diagnoseCronJob(view: ClusterView, cronJob: KubeObject): Diagnosis[] {
   const job = newestOf(view.ownedBy(cronJob, 'Job'));
   const found = job ? diagnoseJob(view, job) : [];
-  const isAwaited = job?.metadata.annotations?.['cronjob.kubernetes.io/instantiate'] === 'manual' && view.snapshot.declared === undefined;
+  const isAwaited = job !== undefined && isManualRun(job) && view.snapshot.declared === undefined;
   return isAwaited ? found : found.filter(({ state }) => state === 'failed').map((diagnosis) => ({ ...diagnosis, state: 'done' }));
 }
 

@@ -1,7 +1,7 @@
 import { chmodSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import * as fc from 'fast-check';
-import { Kubectl } from '../../lib/cli';
+import { ClusterReader, Kubectl } from '../../lib/cli';
 import { messagesIn } from '../../lib/cli/cluster/kubectl-messages';
 import { folderWith } from './invoke';
 
@@ -63,4 +63,15 @@ test('in a pod, kubectl gets no flag that would turn its ServiceAccount off', as
 
 test('a call ends at its time limit, also if a plugin keeps its streams open', async () => {
   await expect(aKubectl('sleep 3; true').kubectl.run(['get'], { seconds: 0.1 })).rejects.toThrow('no response');
+});
+
+test('without a proxy, a log is passed on while kubectl still reads it', async () => {
+  const { kubectl, warn } = aKubectl('echo first; for _ in 1 2 3 4 5; do [ -e shown ] && exit; sleep 1; done; exit 1');
+  const cluster = await ClusterReader.ofBuiltIn(kubectl);
+
+  for await (const chunk of cluster.logStream('shop', 'web-0', { container: 'web', follow: false })) {
+    (warn as jest.Mock)(`${chunk}`);
+  }
+
+  expect(warn.mock.calls).toEqual([['first\n']]);
 });

@@ -44,7 +44,8 @@ export class KubectlReads implements Reads {
     namespace: string, pod: string, options: PodLogOptions, signal?: AbortSignal,
   ): AsyncIterable<Buffer> {
     const args = ['logs', pod, ...flagsOf({ namespace, ...options })];
-    if (!options.follow) {
+    // the command `logs` sets it either way, and its logs can have any size and take any time
+    if (options.follow === undefined) {
       yield Buffer.from(await this.kubectl.run(args, { signal }));
       return;
     }

@@ -18,7 +18,7 @@ APPLIED, DECLARED, FAILED = apply_status.APPLIED, apply_status.DECLARED, apply_s
 
 class Readiness(unittest.TestCase):
     def setUp(self):
-        self.annotations = {DECLARED: 'a'}
+        self.reports = {DECLARED: 'a'}
         self.generation = 1
         self.start('a')
 
@@ -27,12 +27,12 @@ class Readiness(unittest.TestCase):
             self.status = apply_status.ApplyStatus('ns', self.patch)
 
     def patch(self, method, path, body, content_type):
-        self.annotations = {**self.annotations, **{'cdk8s-patterns/' + key: value for key, value in body['data'].items()}}
+        self.reports = {**self.reports, **body['data']}
 
     def loops(self, *results, failures=()):
         """Returns whether the pod is ready after loops that find the apply done or not."""
         for is_done in results:
-            self.status.observe({'metadata': {'name': 'orders', 'generation': self.generation, 'annotations': self.annotations}})
+            self.status.observe({'metadata': {'name': 'orders', 'generation': self.generation, 'reports': self.reports}})
             if self.status.is_pending():
                 self.status.record(is_done, failures)
         return self.status.is_ready
@@ -40,7 +40,7 @@ class Readiness(unittest.TestCase):
     def test_two_consecutive_loops_have_to_find_the_apply_done(self):
         self.assertFalse(self.loops(True, False, True))
         self.assertTrue(self.loops(True))
-        self.assertEqual('a/1', self.annotations[APPLIED])
+        self.assertEqual('a/1', self.reports[APPLIED])
 
     def test_a_later_outage_changes_nothing_even_for_a_restarted_controller(self):
         self.assertTrue(self.loops(True, True, False))
@@ -50,7 +50,7 @@ class Readiness(unittest.TestCase):
     def test_a_controller_waits_for_a_statefulset_that_is_applied_later_or_rejected(self):
         self.start('b')
         self.assertFalse(self.loops(True, True, True))
-        self.annotations[DECLARED] = 'b'
+        self.reports[DECLARED] = 'b'
         self.assertTrue(self.loops(True, True))
 
     def test_a_rollback_is_awaited_although_the_generation_is_the_same(self):
@@ -69,15 +69,15 @@ class Readiness(unittest.TestCase):
     def test_a_manual_restart_leaves_the_pod_ready_and_is_recorded_when_it_is_done(self):
         self.loops(True, True)
         self.generation = 2
-        self.assertEqual((True, 'a/1'), (self.loops(False), self.annotations[APPLIED]))
-        self.assertEqual((True, 'a/2'), (self.loops(True, True), self.annotations[APPLIED]))
+        self.assertEqual((True, 'a/1'), (self.loops(False), self.reports[APPLIED]))
+        self.assertEqual((True, 'a/2'), (self.loops(True, True), self.reports[APPLIED]))
 
     def test_a_recreated_statefulset_is_awaited(self):
         self.loops(True, True)
-        self.annotations = {DECLARED: 'a'}
+        self.reports = {DECLARED: 'a'}
         self.assertFalse(self.loops(False))
 
-    def test_a_rejected_annotation_stops_no_loop_and_the_pod_stays_unready(self):
+    def test_a_rejected_report_stops_no_loop_and_the_pod_stays_unready(self):
         self.status.call = mock.Mock(side_effect=OSError('denied'))
         with contextlib.redirect_stdout(io.StringIO()):
             self.assertFalse(self.loops(True, True))
@@ -88,7 +88,7 @@ class Readiness(unittest.TestCase):
         for now, failures, expected in ((0, [failure], None), (19, [failure], None), (20, [failure], report), (21, [], None)):
             with mock.patch.object(apply_status.time, 'monotonic', return_value=now):
                 self.loops(False, failures=failures)
-            self.assertEqual(expected, json.loads(self.annotations.get(FAILED) or 'null'))
+            self.assertEqual(expected, json.loads(self.reports.get(FAILED) or 'null'))
 
     def test_the_probe_succeeds_when_the_apply_is_done(self):
         server = self.status.serve(0)
@@ -158,19 +158,18 @@ class Progress(unittest.TestCase):
     def test_the_phase_of_a_removed_import_does_not_count_for_the_next(self):
         done, marker = {import_record.PHASE: 'done'}, {import_record.REMOVED: 'true'}
         cleared = dict.fromkeys((*done, *marker, import_record.STATUS))
-        for imported, annotations, patches in (([], {}, []), ([], done, [marker]), ([], {**done, **marker}, []),
+        for imported, found, patches in (([], {}, []), ([], done, [marker]), ([], {**done, **marker}, []),
                                                (['a'], done, []), (['a'], {**done, **marker}, [cleared])):
-            metadata = {'name': 'a', 'namespace': 'ns', 'annotations': annotations}
+            metadata = {'name': 'a', 'namespace': 'ns', 'reports': found}
             with mock.patch.object(import_record.kube_api, 'call') as call:
                 import_record.update(bool(imported), metadata)
-            self.assertEqual(patches, [{'cdk8s-patterns/' + key: value for key, value in one.args[2]['data'].items()}
-                                       for one in call.call_args_list])
+            self.assertEqual(patches, [one.args[2]['data'] for one in call.call_args_list])
             self.assertEqual((not patches, []), apply_progress.of_import({'imported': imported}, {'statefulset': metadata}))
 
     def test_an_import_has_to_reach_the_declared_phase(self):
         for cut_over, phase, expected in ((False, None, False), (False, 'copying', False), (False, 'ready', True),
                                           (True, 'ready', False), (True, 'done', True), (False, 'blocked', False)):
-            seen = {'statefulset': {'annotations': {import_record.PHASE: phase}}}
+            seen = {'statefulset': {'reports': {import_record.PHASE: phase}}}
             is_done, failures = apply_progress.of_import({'imported': ['a'], 'cutOver': cut_over}, seen)
             self.assertEqual((expected, phase == 'blocked'), (is_done, bool(failures)))
 

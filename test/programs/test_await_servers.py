@@ -10,7 +10,7 @@ UNFINISHED = 'its controller hasn\'t finished the apply'
 
 
 def statefulset(**reports):
-    return {'metadata': {'annotations': {'cdk8s-patterns/' + key: value for key, value in reports.items()}}}
+    return {'metadata': {'reports': reports}}
 
 
 class AwaitServers(unittest.TestCase):

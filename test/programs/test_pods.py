@@ -36,9 +36,9 @@ class PodRequests(unittest.TestCase):
     def test_the_controller_pods_are_not_settled_before_the_statefulset_controller_observed_the_change(self):
         changed = {**self.STATEFULSET, 'metadata': {'generation': 5}}
         self.kube.side_effect = [changed, {'items': []}, {'items': []}]
-        self.assertEqual({'statefulset': changed['metadata'], 'settled': False, 'declared': 2, 'pods': {}, 'refused': {}},
+        self.assertEqual({'statefulset': {'generation': 5, 'reports': {}}, 'settled': False, 'declared': 2, 'pods': {}, 'refused': {}},
                          self.pods.observe(self.DECLARED))
-        self.assertEqual(changed, self.pods.statefulset)
+        self.assertEqual(changed['status'], self.pods.statefulset['status'])
 
     def with_claim(self, pending, *claim):
         self.kube.side_effect = claim

@@ -26,8 +26,8 @@ def claim(created=CREATED, volume='pvc', **metadata):
 
 class RecallOfRemovedMembers(unittest.TestCase):
     def setUp(self):
-        self.annotations = {DECLARED: 'one', recall.COUNTED: '3/3'}
-        self.metadata = {'name': 'orders', 'generation': 1, 'resourceVersion': 1, 'creationTimestamp': CREATED, 'annotations': self.annotations}
+        self.reports = {DECLARED: 'one', recall.COUNTED: '3/3'}
+        self.metadata = {'name': 'orders', 'generation': 1, 'resourceVersion': 1, 'creationTimestamp': CREATED, 'reports': self.reports}
         self.statefulset = {'metadata': self.metadata, 'spec': {'replicas': 1}}
         self.claims = {number: claim() for number in range(5)}
         self.scaled, self.calls, self.now = [], 0, 0
@@ -45,19 +45,20 @@ class RecallOfRemovedMembers(unittest.TestCase):
         if 'persistentvolumeclaims' in path:
             return self.claims.get(int(path[-1]))
         if path.endswith('-status'):
-            [(key, value)] = [('cdk8s-patterns/' + key, value) for key, value in body['data'].items()]
-            self.annotations.update({key: value}) if value else self.annotations.pop(key)
+            [(key, value)] = body['data'].items()
+            self.reports.update({key: value}) if value else self.reports.pop(key)
         elif method == 'PATCH':
             if body['metadata']['resourceVersion'] != self.metadata['resourceVersion']:
                 raise urllib.error.HTTPError(path, 409, 'modified', {}, None)
             self.scaled.append(body['spec']['replicas'])
             self.apply(body['spec']['replicas'])
-        return copy.deepcopy(self.statefulset)
+        annotations = {'cdk8s-patterns/' + key: value for key, value in self.reports.items()}
+        return copy.deepcopy({**self.statefulset, 'metadata': {**self.metadata, 'annotations': annotations}})
 
     def apply(self, replicas, digest='one'):
         self.metadata['generation'] += replicas != self.statefulset['spec']['replicas']
         self.metadata['resourceVersion'] += 1
-        self.statefulset['spec']['replicas'], self.annotations[DECLARED] = replicas, digest
+        self.statefulset['spec']['replicas'], self.reports[DECLARED] = replicas, digest
 
     def loops(self, count=8):
         """They are a minute apart. Returns the last observed state."""
@@ -88,13 +89,13 @@ class RecallOfRemovedMembers(unittest.TestCase):
 
     def test_finishes_if_the_controller_is_killed_at_any_call(self):
         for number in self.each_call(mock.Mock(side_effect=Killed)):
-            self.assertEqual(([3, 1], {DECLARED: 'one', recall.COUNTED: '1/1'}), (self.scaled, self.annotations), number)
+            self.assertEqual(([3, 1], {DECLARED: 'one', recall.COUNTED: '1/1'}), (self.scaled, self.reports), number)
 
     def test_never_overrules_an_apply_or_kubectl_scale_at_any_call(self):
         for replicas, digest in ((0, 'one'), (5, 'one'), (3, 'three'), (1, 'another')):
             for number in self.each_call(lambda replicas=replicas, digest=digest: self.apply(replicas, digest)):
                 self.assertEqual(replicas, self.statefulset['spec']['replicas'], number)
-                self.assertNotIn(recall_record.RECALLED, self.annotations)
+                self.assertNotIn(recall_record.RECALLED, self.reports)
 
     def test_starts_only_members_of_the_unfinished_scale_down_that_have_a_volume(self):
         for counted, claims, expected in (
@@ -102,7 +103,7 @@ class RecallOfRemovedMembers(unittest.TestCase):
                 ('3/3', {1: claim(volume=None), 2: claim(deletionTimestamp=AFTER)}, []),
                 ('3/0', {}, [5]), ('3/0', {0: claim(AFTER)}, []), ('', dict.fromkeys(range(5), claim(BEFORE)), [])):
             self.setUp()
-            self.annotations[recall.COUNTED] = counted
+            self.reports[recall.COUNTED] = counted
             self.claims.update(claims)
             self.loops(2)
             self.assertEqual(expected, self.scaled, (counted, claims))

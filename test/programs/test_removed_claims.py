@@ -9,8 +9,8 @@ WANT = {'members': ['orders-0'], 'claims': ['data-orders-0', 'data-orders-1']}
 
 
 def statefulset(replicas=1, generation=4):
-    annotations = {removed_claims.WHEN_SCALED: 'Delete', removed_claims.COVERED: '3'}
-    return {'metadata': {'name': 'orders', 'generation': generation, 'annotations': annotations},
+    annotations, reports = {removed_claims.WHEN_SCALED: 'Delete'}, {removed_claims.COVERED: '3'}
+    return {'metadata': {'name': 'orders', 'generation': generation, 'annotations': annotations, 'reports': reports},
             'spec': {'replicas': replicas}, 'status': {'observedGeneration': generation}}
 
 
@@ -37,12 +37,11 @@ class ClaimsOfRemovedMembers(unittest.TestCase):
     def test_are_kept_if_their_members_were_removed_without_the_policy(self):
         for steps, expected in (([(1, 'Delete')], []), ([(3, None), (1, None), (1, 'Delete')], []), ([(3, 'Delete'), (1, None), (1, 'Delete')], []),
                                 ([(3, 'Delete'), (0, 'Delete'), (1, 'Delete')], ['orders-1'])):
-            annotations = {}
-            self.pods.annotate = annotations.__setitem__
+            reports = {}
+            self.pods.report = reports.__setitem__
             for replicas, policy in steps:
-                annotations[removed_claims.WHEN_SCALED] = policy
                 self.pods.statefulset = statefulset(replicas)
-                self.pods.statefulset['metadata']['annotations'] = annotations
+                self.pods.statefulset['metadata'].update(annotations={removed_claims.WHEN_SCALED: policy}, reports=reports)
                 self.claims = removed_claims.RemovedClaims(self.pods)
                 found, _ = self.observe()
             self.assertEqual(expected, list(found), steps)

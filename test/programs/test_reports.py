@@ -8,7 +8,7 @@ from cdk8s_patterns.common import kube_api, reports
 from cdk8s_patterns.engine import approval
 from cdk8s_patterns.engine.controller.pods import Pods
 
-WHY, APPLIED, PHASE = (reports.PREFIX + key for key in ('why', 'applied', 'import'))
+WHY, APPLIED, PHASE = 'why', 'applied', 'import'
 
 
 class Reports(unittest.TestCase):
@@ -35,26 +35,26 @@ class Reports(unittest.TestCase):
         return {'metadata': {'resourceVersion': str(self.version)}, 'data': dict(self.data)}
 
     def read(self):
-        return reports.read('shop', 'a')['metadata']['annotations']
+        return reports.of(reports.read('shop', 'a')['metadata'])
 
     def write(self, changes):
         reports.write('shop', 'a', changes, self.call)
 
     def test_each_key_is_read_back_and_removed(self):
         self.assertEqual('abc', self.read()[reports.DECLARED])
-        for key in (reports.PREFIX + key for key in reports.KEYS):
+        for key in reports.KEYS:
             for value in ('abc/1', None):
                 self.write({key: value})
                 self.assertEqual(value, self.read().get(key))
 
     def test_the_annotations_of_an_earlier_controller_are_taken_over_once(self):
-        self.annotations.update({WHY: 'old', PHASE: 'done'})
+        self.annotations.update({reports.PREFIX + WHY: 'old', reports.PREFIX + PHASE: 'done'})
         self.assertEqual('old', self.read()[WHY])
         self.write({WHY: None})
         self.assertEqual((None, 'done'), (self.read().get(WHY), self.read()[PHASE]))
 
     def test_an_apply_that_only_moves_the_reports_is_recorded_again(self):
-        self.annotations.update({APPLIED: 'abc/1', PHASE: 'done'})
+        self.annotations.update({reports.PREFIX + APPLIED: 'abc/1', reports.PREFIX + PHASE: 'done'})
         self.assertNotIn(APPLIED, self.read())
         self.write({APPLIED: 'abc/1'})
         self.assertEqual({reports.OWNER: '1', 'applied': 'abc/1', 'import': 'done'}, self.data)

@@ -3,12 +3,12 @@ from unittest import mock
 
 from cdk8s_patterns.daemon import status_report
 
-STATEFULSET = {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'name': 'orders', 'uid': 'u', 'annotations': {}}}
+STATEFULSET = {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'name': 'orders', 'uid': 'u', 'reports': {}}}
 
 
 class StatusReport(unittest.TestCase):
     def setUp(self):
-        self.time, self.object, self.events = 0, {**STATEFULSET, 'metadata': {**STATEFULSET['metadata'], 'annotations': {}}}, []
+        self.time, self.object, self.events = 0, {**STATEFULSET, 'metadata': {**STATEFULSET['metadata'], 'reports': {}}}, []
         self.patches = []
         self.report = status_report.StatusReport('ns', 'orders-controller', self.call, lambda: self.time)
 
@@ -18,7 +18,7 @@ class StatusReport(unittest.TestCase):
             [(key, text)] = body['data'].items()
             self.assertEqual('why', key)
             self.patches.append(text)
-            self.object['metadata']['annotations'] = {'cdk8s-patterns/why': text} if text else {}
+            self.object['metadata']['reports'] = {'why': text} if text else {}
         else:
             self.assertEqual(('POST', '/api/v1/namespaces/ns/events'), (method, path))
             self.events.append(body)
@@ -94,7 +94,7 @@ class StatusReport(unittest.TestCase):
         self.assertEqual(('ns', {'component': 'orders-controller'}), (event['metadata']['namespace'], event['source']))
 
     def test_a_new_controller_does_not_repeat_the_reason(self):
-        self.object['metadata']['annotations'] = {status_report.ANNOTATION: 'a'}
+        self.object['metadata']['reports'] = {status_report.WHY: 'a'}
         self.loops('a', 'a')
         self.assertEqual(([], []), (self.patches, self.events))
 
@@ -106,7 +106,7 @@ class StatusReport(unittest.TestCase):
         self.loops(*'abcdefghij')
         self.assertEqual(['e', 'j'], self.patches)
 
-    def test_the_controller_sets_the_annotation_while_events_are_rejected_and_creates_the_event_later(self):
+    def test_the_controller_sets_the_report_while_events_are_rejected_and_creates_the_event_later(self):
         def without_events(method, *request):
             if method == 'POST':
                 raise OSError('exceeded quota')

@@ -31,8 +31,8 @@ class SystemSecret(unittest.TestCase):
         self.assertEqual((False, 'a\n'), (problem.holds_rollout, os.environ['ADMIN']))
 
     def test_a_restarted_controller_holds_the_rollout_if_the_password_has_been_valid(self):
-        annotations = {}
-        pods = mock.Mock(annotation=annotations.get, annotate=annotations.__setitem__)
+        reports = {}
+        pods = mock.Mock(reported=reports.get, report=reports.__setitem__)
         for value, holds in ((b'a\n', [False]), (b'a\n', [False]), (b'a', []), (b'a\n', [True])):
             secret = system_secret.SystemSecret({})
             self.assertEqual(holds, [problem.holds_rollout for problem in secret.remember(secret.load(SYSTEM, {'admin': value}), pods)])

@@ -158,9 +158,9 @@ class Import(unittest.TestCase):
         self.assertRegex(whole.metrics(), '(?s)import_stalled 1\n.*import_lag_bytes 7\n')
 
     def test_a_restart_is_told_from_a_new_import(self):
-        for annotations, has_ended in (({}, False), ({importer.STATUS: 'a: imported'}, True), ({importer.STATUS: 'b: imported'}, False),
-                                       ({importer.STATUS: 'a: ' + import_decision.LEFT_OPEN}, True), ({importer.REMOVED: 'true'}, True)):
+        for reports, has_ended in (({}, False), ({importer.STATUS: 'a: imported'}, True), ({importer.STATUS: 'b: imported'}, False),
+                                   ({importer.STATUS: 'a: ' + import_decision.LEFT_OPEN}, True), ({importer.REMOVED: 'true'}, True)):
             one = types.SimpleNamespace()
-            with mock.patch.object(importer.kube_api, 'call', return_value={'metadata': {'annotations': annotations}}):
+            with mock.patch.object(importer.reports, 'read', return_value={'metadata': {'reports': reports}}):
                 importer.Importer('shop', 'new', {'a': one}).recall()
-            self.assertEqual(has_ended, one.has_ended, annotations)
+            self.assertEqual(has_ended, one.has_ended, reports)

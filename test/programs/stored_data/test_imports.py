@@ -28,7 +28,7 @@ class FirstFormat(unittest.TestCase):
         for stage, has_ended in (('ready', False), ('done', True)):
             one = types.SimpleNamespace()
             statefulset = {'metadata': {'annotations': stored(stage)['annotations']}}
-            with mock.patch.object(importer.Importer, 'statefulset', return_value=statefulset):
+            with mock.patch.object(importer.kube_api, 'call', return_value=statefulset):
                 importer.Importer('ns', 'new', {'shop0': one}).recall()
             self.assertEqual(has_ended, one.has_ended, stage)
 

@@ -23,12 +23,12 @@ class FirstFormat(unittest.TestCase):
     def assert_has_the_reports(self):
         reports.copies.clear()
         found = reports.read('shop', 'orders')
-        annotations = found['metadata']['annotations']
+        record = reports.of(found['metadata'])
         self.assertEqual((3, 3), recall_record.counts(found['metadata']))
         self.assertEqual(range(1, 3), recall_record.recalled(found))
-        self.assertEqual('orders-2.a40ee4a5', annotations[approval.USED])
+        self.assertEqual('orders-2.a40ee4a5', record[approval.USED])
         keys = ('import', 'import-status', 'when-scaled-members', 'system-passwords-validated')
-        self.assertEqual(['done', 'shop: imported', '3', 'true'], [annotations[reports.PREFIX + key] for key in keys])
+        self.assertEqual(['done', 'shop: imported', '3', 'true'], [record[key] for key in keys])
 
     def test_the_config_map_is_read(self):
         self.statefulset, self.config_map = sample('826254f0/reports/config-map.json')
@@ -38,10 +38,10 @@ class FirstFormat(unittest.TestCase):
         [self.statefulset] = sample('826254f0/reports/annotations.json')
         # the apply replaces the annotation of the digest, and creates the ConfigMap
         annotations = self.statefulset['metadata']['annotations']
-        annotations[reports.DECLARATION] = annotations.pop(reports.DECLARED)
+        annotations[reports.DECLARATION] = annotations.pop('cdk8s-patterns/declared')
         self.config_map = {'metadata': {'resourceVersion': '1'}}
         self.assert_has_the_reports()
 
-        reports.write('shop', 'orders', {reports.PREFIX + 'why': None}, self.call)
+        reports.write('shop', 'orders', {'why': None}, self.call)
         self.statefulset['metadata']['annotations'] = {reports.DECLARATION: annotations[reports.DECLARATION]}
         self.assert_has_the_reports()

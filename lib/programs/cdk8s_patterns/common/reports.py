@@ -1,8 +1,7 @@
 """Reads and writes what controllers record about their StatefulSet, such as the reason for a wait.
 
-Programs see the reports as annotations of the StatefulSet. They are stored in the ConfigMap `<name>-status`, because
-the ClusterRole `admin` can't grant `statefulsets/status`. A controller must not
-patch the StatefulSet itself: it could then mount any Secret in the members.
+They are stored in the ConfigMap `<name>-status`, because the ClusterRole `admin` can't grant `statefulsets/status`. A
+controller must not patch the StatefulSet itself: it could then mount any Secret in the members.
 """
 import time
 import urllib.error
@@ -11,8 +10,8 @@ from typing import Callable, Dict, Mapping, NamedTuple, Optional
 from . import kube_api
 
 PREFIX = 'cdk8s-patterns/'
-DECLARED = PREFIX + 'declared'
-# The annotation of the StatefulSet, which programs see as DECLARED.
+# The digest of the last apply, which programs find among the reports, and the annotation that has it.
+DECLARED = 'declared'
 DECLARATION = PREFIX + 'declaration'
 KEYS = ('why', 'applied', 'apply-failed', 'import', 'import-status', 'import-removed', 'recalled', 'counted-members',
         'when-scaled-members', 'system-passwords-validated', 'used-approval')
@@ -39,20 +38,33 @@ def read(namespace: str, name: str) -> dict:
     return added_to(kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (namespace, name)))
 
 
+def of(metadata: dict) -> Mapping[str, str]:
+    """Returns the reports by their keys. `metadata` is that of a StatefulSet from `read` or `added_to`."""
+    return metadata.get('reports') or {}
+
+
 def added_to(statefulset: dict) -> dict:
     metadata = statefulset['metadata']
-    annotations = metadata.get('annotations') or {}
-    if DECLARATION not in annotations:
-        copies.pop(metadata.get('name'), None)
-        return statefulset
+    return {**statefulset, 'metadata': {**metadata, 'reports': record_of(metadata)}}
+
+
+def record_of(metadata: dict) -> Dict[str, str]:
+    digest = (metadata.get('annotations') or {}).get(DECLARATION)
+    if digest is None:
+        copies.pop(metadata.get('name', ''), None)
+        return in_annotations(metadata, DECLARED, *KEYS)
     if not is_current(copies.get(metadata['name']), metadata):
         # a failure to read the ConfigMap is reported there too
         copies.setdefault(metadata['name'], Copy(metadata['uid'], {}, float('-inf'), None))
         copies[metadata['name']] = read_copy(metadata)
     data = copies[metadata['name']].data
-    merged = {**annotations, **{PREFIX + key: data.get(key) for key in KEYS}, DECLARED: annotations[DECLARATION]}
-    present = {key: value for key, value in merged.items() if value is not None}
-    return {**statefulset, 'metadata': {**metadata, 'annotations': present}}
+    return {**{key: data[key] for key in KEYS if key in data}, DECLARED: digest}
+
+
+def in_annotations(metadata: dict, *keys: str) -> Dict[str, str]:
+    """In the format 826254f0, reports can be annotations of the StatefulSet."""
+    annotations = metadata.get('annotations') or {}
+    return {key: annotations[PREFIX + key] for key in keys if PREFIX + key in annotations}
 
 
 def is_current(copy: Optional[Copy], metadata: dict) -> bool:
@@ -74,7 +86,7 @@ def read_copy(metadata: dict) -> Copy:
         found = {'metadata': {'resourceVersion': ''}}  # the next apply creates it, and healing must not wait for that
     if (found.get('data') or {}).get(OWNER) == metadata['uid']:
         return Copy(metadata['uid'], found['data'], time.monotonic(), None)
-    left = {key: metadata['annotations'][PREFIX + key] for key in KEYS if PREFIX + key in metadata['annotations']}
+    left = in_annotations(metadata, *KEYS)
     left.pop('applied', None)
     return Copy(metadata['uid'], left, time.monotonic(), found['metadata']['resourceVersion'])
 
@@ -83,7 +95,7 @@ def write(namespace: str, name: str, changes: Mapping[str, Optional[str]], call:
     """Changes the reports of a StatefulSet. None removes one."""
     # a request that times out may have had its effect
     copy = copies[name] = copies.get(name, UNREAD)._replace(read_at=float('-inf'))
-    patch: dict = {'data': {key[len(PREFIX):]: value for key, value in changes.items()}}
+    patch: dict = {'data': dict(changes)}
     if copy.version is not None:
         data = {**{key: copy.data.get(key) for key in KEYS}, **patch['data'], OWNER: copy.uid}
         patch = {'metadata': {'resourceVersion': copy.version}, 'data': data}

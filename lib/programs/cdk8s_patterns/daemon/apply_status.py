@@ -8,14 +8,14 @@ import os
 import time
 from typing import Callable, Dict, NamedTuple, Optional, Sequence
 
-from ..common import logger
+from ..common import logger, reports
 from ..common.reports import DECLARED
 from . import http_server
-from .status_report import MAX_LENGTH, annotate
+from .status_report import MAX_LENGTH
 
 # The digest and the generation. A cluster that wakes from hibernation has its previous digest again.
-APPLIED = 'cdk8s-patterns/applied'
-FAILED = 'cdk8s-patterns/apply-failed'
+APPLIED = 'applied'
+FAILED = 'apply-failed'
 DIGEST_VARIABLE = 'CDK8S_PATTERNS_DECLARED'
 PORT = 18480
 # Until the pods of the previous apply have withdrawn their reports.
@@ -48,7 +48,7 @@ class ApplyStatus:
         """Called before the step of each loop. Removes the record of another digest, or a rollback would look done."""
         self.metadata = statefulset['metadata']
         self.found_before, self.found = self.found, None
-        recorded = self.annotation(APPLIED) or ''
+        recorded = self.reported(APPLIED) or ''
         is_own = recorded.partition('/')[0] == self.digest
         self.is_ready = is_own and (self.is_ready or recorded == self.expected())
         if not is_own:
@@ -56,7 +56,7 @@ class ApplyStatus:
 
     def is_pending(self) -> bool:
         """Whether the StatefulSet has the digest of this controller, and its generation isn't recorded as done."""
-        return self.expected() not in (None, self.annotation(APPLIED))
+        return self.expected() not in (None, self.reported(APPLIED))
 
     def record(self, is_done: bool, failures: Sequence[Failure]) -> None:
         """Two consecutive loops have to find the apply done, because members report a pending restart with a delay."""
@@ -76,20 +76,20 @@ class ApplyStatus:
             self.set(FAILED, None)
 
     def expected(self) -> Optional[str]:
-        if self.digest is None or self.annotation(DECLARED) != self.digest:
+        if self.digest is None or self.reported(DECLARED) != self.digest:
             return None
         return '%s/%d' % (self.digest, self.metadata['generation'])
 
-    def annotation(self, key: str) -> Optional[str]:
-        return (self.metadata.get('annotations') or {}).get(key)
+    def reported(self, key: str) -> Optional[str]:
+        return reports.of(self.metadata).get(key)
 
     def set(self, key: str, value: Optional[str]) -> bool:
-        """Returns whether the annotation has the value now. A rejection must not stop the healing of the cluster."""
+        """Returns whether the report has the value now. A rejection must not stop the healing of the cluster."""
         try:
-            if self.annotation(key) != value:
-                annotate(self.namespace, self.metadata['name'], key, value, self.call)
+            if self.reported(key) != value:
+                reports.write(self.namespace, self.metadata['name'], {key: value}, self.call)
         except OSError as error:
-            logger.warning('can\'t change the annotation %s: %s' % (key, error))
+            logger.warning('can\'t change the report %s: %s' % (key, error))
             return False
         return True
 

@@ -1,7 +1,7 @@
-"""Reports why the controller waits: in an annotation of the StatefulSet (reports.py), and as Events.
+"""Reports why the controller waits: in the report `why` (reports.py), and as Events.
 
 A reason is reported when two consecutive loops find it, because most waits are over by then. If it keeps changing, the latest one is
-reported every few loops. The annotation also keeps a restarted controller from repeating it. It is in no manifest and no pod template, so an
+reported every few loops. The report also keeps a restarted controller from repeating it. It is in no manifest and no pod template, so an
 apply doesn't remove it, and it restarts no pod.
 """
 import contextlib
@@ -11,8 +11,7 @@ from typing import Any, Callable, Dict, Mapping, Optional, Sequence, Tuple
 
 from ..common import kube_api, reports
 
-# kubectl get statefulset -o custom-columns=NAME:.metadata.name,WHY:.metadata.annotations.cdk8s-patterns/why
-ANNOTATION = 'cdk8s-patterns/why'
+WHY = 'why'
 # An Event that recurs sooner is only counted.
 REPEAT_SECONDS = 600
 # Consecutive loops with different reasons.
@@ -29,7 +28,7 @@ class StatusReport:
         self.namespace, self.component, self.call, self.now = namespace, component, call, now
         self.previous_reason: Optional[str] = None
         self.unreported = 0
-        # the type, the reason and the message of the Event for the current annotation, until the API server has accepted it
+        # the type, the reason and the message of the Event for the current report, until the API server has accepted it
         self.unsent: Optional[Tuple[str, str, str]] = None
         self.previous_problems: Sequence[Any] = []
         self.events: Dict[tuple, tuple] = {}
@@ -49,22 +48,22 @@ class StatusReport:
         self.is_routine = not has_failure and self.now() < self.routine_until
 
     def waiting(self, statefulset: dict, reason: Optional[str]) -> None:
-        """Sets the annotation, or removes it if `reason` is None."""
+        """Sets the report, or removes it if `reason` is None."""
         persists, self.previous_reason = reason == self.previous_reason, reason
         self.unreported = 0 if persists or reason is None else (self.unreported + 1) % MAX_UNREPORTED
         metadata = statefulset['metadata']
         message = reason and reason[:MAX_LENGTH]
-        changes = not self.unreported and metadata.get('annotations', {}).get(ANNOTATION) != message
+        changes = not self.unreported and reports.of(metadata).get(WHY) != message
         if changes or (message and message == self.routine_message and not self.is_routine):
             kind, self.routine_message = ('Normal', message) if self.is_routine else ('Warning', None)
             self.unsent = (kind, 'Waiting', message) if message else ('Normal', 'Settled', 'the cluster is in its desired state')
-        # the Event is first, because a restarted controller that finds the annotation creates none
+        # the Event is first, because a restarted controller that finds the report creates none
         if self.unsent:
             with contextlib.suppress(OSError):
                 self.event(statefulset, *self.unsent)
                 self.unsent = None
         if changes:
-            annotate(self.namespace, metadata['name'], ANNOTATION, message, self.call)
+            reports.write(self.namespace, metadata['name'], {WHY: message}, self.call)
 
     def problems(self, statefulset: dict, problems: Sequence[Any]) -> None:
         """Creates an Event with the `reason` and the `message` of each problem. Events expire, so it is repeated."""
@@ -90,10 +89,6 @@ class StatusReport:
             'firstTimestamp': timestamp(first), 'lastTimestamp': timestamp(now), 'count': count + 1,
         })
         self.events[kind, reason, message] = (first, now, count + 1)
-
-
-def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], call: Callable) -> None:
-    reports.write(namespace, statefulset, {key: value}, call)
 
 
 def timestamp(seconds: float) -> str:

@@ -6,10 +6,12 @@ evidence, so it can't confirm another or a later deletion.
 import hashlib
 import json
 
+from ..common import reports
+
 REQUIRED = 'cdk8s-patterns/confirm-data-deletion'
 APPROVED = 'cdk8s-patterns/approved-data-deletion'
-# The last confirmation that was used. It changes the value of the next one.
-USED = 'cdk8s-patterns/used-approval'
+# The report with the last confirmation that was used. It changes the value of the next one.
+USED = 'used-approval'
 DIGEST_LENGTH = 8
 # Flux removes the fields of kubectl's own field managers.
 KEPT_BY_FLUX = '--field-manager=flux-client-side-apply'
@@ -22,8 +24,8 @@ def request(statefulset, loss, subject, *evidence, by_member=False):
     `by_member`: whether a member deletes. It can't read USED, so only the evidence distinguishes its deletions.
     """
     annotations = statefulset.get('annotations') or {}
-    if USED in annotations and not by_member:
-        evidence = (*evidence, annotations[USED])
+    if USED in reports.of(statefulset) and not by_member:
+        evidence = (*evidence, reports.of(statefulset)[USED])
     value = '%s.%s' % (subject, hashlib.sha256(json.dumps(evidence).encode()).hexdigest()[:DIGEST_LENGTH])
     if annotations.get(REQUIRED) != 'true' or annotations.get(APPROVED) == value:
         return None

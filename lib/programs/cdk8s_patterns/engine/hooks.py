@@ -21,7 +21,7 @@ ENDS_BY_ITSELF = 'this wait ends by itself'
 
 
 class Problem(NamedTuple):
-    """Something that the user has to correct. It is reported as a Warning Event and in `cdk8s-patterns/why`, while healing continues."""
+    """Something that the user has to correct. It is reported as a Warning Event and in the report `why`, while healing continues."""
 
     # The reason of the Event, such as 'SettingRejected'.
     reason: str

@@ -1,4 +1,4 @@
-"""Reports what an image lacks in one sentence: a container in its termination message, and the controller in `cdk8s-patterns/why`."""
+"""Reports what an image lacks in one sentence: a container in its termination message, and the controller in the report `why`."""
 import contextlib
 import shutil
 import sys

@@ -18,11 +18,11 @@ CONNECT_SECONDS = 2
 
 def unfinished_apply(statefulset: dict) -> Optional[str]:
     """A primary accepts connections before its controller has created the databases and users."""
-    annotations = statefulset['metadata'].get('annotations') or {}
-    declared, applied = annotations.get(reports.DECLARED), annotations.get(reports.PREFIX + 'applied', '')
+    found = reports.of(statefulset['metadata'])
+    declared, applied = found.get(reports.DECLARED), found.get('applied', '')
     if declared is None or applied.startswith(declared + '/'):
         return None
-    return annotations.get(reports.PREFIX + 'why') or 'its controller hasn\'t finished the apply'
+    return found.get('why') or 'its controller hasn\'t finished the apply'
 
 
 def obstacle(server: dict, read: Callable[[str], dict]) -> Optional[str]:

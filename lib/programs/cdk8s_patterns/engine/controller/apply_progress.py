@@ -4,6 +4,7 @@ Only problems of the declaration count. An overdue backup or a table without a k
 """
 from typing import List, Optional, Sequence, Tuple
 
+from ...common import reports
 from ...daemon.apply_status import FAILURE_SECONDS, Failure
 from ..hooks import ENDS_BY_ITSELF, Engine, Problem
 from . import import_record
@@ -44,12 +45,12 @@ def of_members(engine: Engine, want: Want, seen: Seen, problems: Sequence[Proble
 
 def of_import(want: Want, seen: Seen) -> Progress:
     """An import is as declared when it is ready for the cut-over, and with `cutOver` when that has finished."""
-    annotations = seen['statefulset'].get('annotations') or {}
-    if import_record.changes(bool(want.get('imported')), annotations):
+    found = reports.of(seen['statefulset'])
+    if import_record.changes(bool(want.get('imported')), found):
         return False, []
     if not want.get('imported'):
         return True, []
-    phase = annotations.get(import_record.PHASE)
+    phase = found.get(import_record.PHASE)
     if phase == 'blocked':
-        return False, [Failure('ImportBlocked', annotations.get(import_record.STATUS, ''), RETRIED_SECONDS)]
+        return False, [Failure('ImportBlocked', found.get(import_record.STATUS, ''), RETRIED_SECONDS)]
     return phase == 'done' or (phase == 'ready' and not want.get('cutOver')), []

@@ -1,4 +1,4 @@
-"""Describes the problems of members for `cdk8s-patterns/why`, with the messages of the kubelet, the scheduler and the API server."""
+"""Describes the problems of members for the report `why`, with the messages of the kubelet, the scheduler and the API server."""
 from typing import Any, Callable, List, Optional
 
 from .state import Observed, Seen

@@ -3,7 +3,6 @@ import urllib.parse
 from typing import Dict, Iterable, List, Optional, Tuple, cast
 
 from ...common import kube_api, reports
-from ...daemon import status_report
 from .. import image_check
 from ..approval import APPROVED, USED
 from ..objects import find
@@ -88,15 +87,18 @@ class Pods:
     def withdraw_approval(self) -> None:
         """A confirmation is valid only once. The controller can't remove it, and records it as used."""
         if self.annotation(APPROVED):
-            self.annotate(USED, self.annotation(APPROVED))
+            self.report(USED, self.annotation(APPROVED))
 
     def annotation(self, key: str) -> Optional[str]:
         return (self.statefulset['metadata'].get('annotations') or {}).get(key)
 
-    def annotate(self, key: str, value: Optional[str]) -> None:
+    def reported(self, key: str) -> Optional[str]:
+        return reports.of(self.statefulset['metadata']).get(key)
+
+    def report(self, key: str, value: Optional[str]) -> None:
         """Sets a report about the StatefulSet, or removes it if `value` is None."""
-        if self.annotation(key) != value:
-            status_report.annotate(self.namespace, self.statefulset['metadata']['name'], key, value, kube_api.call)
+        if self.reported(key) != value:
+            reports.write(self.namespace, self.statefulset['metadata']['name'], {key: value}, kube_api.call)
 
 
 def pod_state(pod: dict, revision: Optional[str]) -> Pod:

@@ -9,8 +9,8 @@ recorded, and only if the StatefulSet is still as it was observed.
 import time
 from typing import List, Optional, Tuple
 
-from ...common import kube_api, logger
-from ...daemon.apply_status import DECLARED
+from ...common import kube_api, logger, reports
+from ...common.reports import DECLARED
 from ...daemon.status_report import StatusReport
 from ..hooks import Engine
 from ..objects import find
@@ -50,7 +50,7 @@ class Recall:
 
     def declared_members(self, want: Want) -> Optional[int]:
         """Returns the number of the last apply, if this controller knows it. The one that a scale-down replaces can run on for a while."""
-        if self.pods.annotation(DECLARED) == self.digest:
+        if self.pods.reported(DECLARED) == self.digest:
             return len(want['members'])
         replicas = self.pods.statefulset['spec']['replicas']
         return replicas if 0 < replicas < len(want['members']) else None
@@ -63,18 +63,18 @@ class Recall:
         is_finished = is_declared and not reason and self.is_finished(want, seen)
         self.was_reverted = is_declared and not is_finished and (self.was_reverted or self.has_raised)
         self.has_raised = False
-        self.pods.annotate(RECALLED, None)
+        self.pods.report(RECALLED, None)
         finished, most = (members, members) if is_finished else self.counts()
         if most:
             most = max(most, replicas, *(ordinal(name) + 1 for name in seen['pods']))
-        self.pods.annotate(COUNTED, '%d/%d' % (finished or replicas, most))
+        self.pods.report(COUNTED, '%d/%d' % (finished or replicas, most))
         names = self.with_data(want) if reason else []
         if all(name in seen['pods'] for name in names):
             self.due_since = None
             return None
         needed = ordinal(names[-1]) + 1
         if self.is_due(NEEDED_SECONDS):
-            self.pods.annotate(RECALLED, record(self.pods.statefulset, members, needed))
+            self.pods.report(RECALLED, record(self.pods.statefulset, members, needed))
             self.has_raised = self.scale(needed, 'MembersRecalled')
         seen['is_recall_due'] = True
         advice = '; an apply has reverted that: if it repeats, pause the self-heal, or declare the previous members' if self.was_reverted else ''
@@ -138,7 +138,7 @@ class Recall:
         """Returns whether it has scaled. An apply that declares the recalled members changes only the digest, and not the generation."""
         observed = self.pods.statefulset['metadata']
         current = self.pods.get_statefulset(observed['name'])['metadata']
-        if (current['generation'], current['annotations'].get(DECLARED)) != (observed['generation'], self.pods.annotation(DECLARED)):
+        if (current['generation'], reports.of(current).get(DECLARED)) != (observed['generation'], self.pods.reported(DECLARED)):
             return False
         path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/scale?fieldManager=%s' % (self.pods.namespace, observed['name'], FIELD_MANAGER)
         patch = {'metadata': {'resourceVersion': current['resourceVersion']}, 'spec': {'replicas': replicas}}

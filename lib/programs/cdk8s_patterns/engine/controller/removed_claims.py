@@ -12,7 +12,7 @@ from .state import Want
 
 WHEN_SCALED = 'cdk8s-patterns/when-scaled'
 # The most members that the StatefulSet has had under this policy. Claims beyond them were retained on purpose.
-COVERED = 'cdk8s-patterns/when-scaled-members'
+COVERED = 'when-scaled-members'
 
 
 class RemovedClaims:
@@ -45,13 +45,13 @@ class RemovedClaims:
 
     def covered_members(self) -> int:
         """Records and returns the number of members whose claims the policy applies to."""
-        statefulset, recorded = self.pods.statefulset, self.pods.annotation(COVERED) or ''
+        statefulset, recorded = self.pods.statefulset, self.pods.reported(COVERED) or ''
         covered = 0
         if self.pods.annotation(WHEN_SCALED) == 'Delete':
             running = statefulset.get('status', {}).get('replicas', 0)
             covered = max(int(recorded) if recorded.isdecimal() else 0, statefulset['spec']['replicas'], running)
         try:
-            self.pods.annotate(COVERED, str(covered) if covered else None)
+            self.pods.report(COVERED, str(covered) if covered else None)
         except OSError as error:
             self.problems = [Problem('ClaimsUnreadable', 'can\'t record the members for storage.whenScaled: %s' % error)]
         return covered

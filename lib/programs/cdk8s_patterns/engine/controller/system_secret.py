@@ -11,7 +11,7 @@ from .state import System
 # Prefix of the variable with the password before the last change, for servers that haven't applied the change yet.
 PREVIOUS = 'PREVIOUS_'
 # Annotation of the StatefulSet: all system passwords have been valid at some time.
-VALIDATED = 'cdk8s-patterns/system-passwords-validated'
+VALIDATED = 'system-passwords-validated'
 REASON = 'InvalidSecret'
 
 
@@ -34,11 +34,11 @@ class SystemSecret:
 
     def remember(self, problems: List[Problem], pods: Pods) -> List[Problem]:
         """Keeps a rolling update paused across restarts of the controller. Only a cluster that was installed with an invalid password is updated."""
-        if pods.annotation(VALIDATED):
+        if pods.reported(VALIDATED):
             return [problem._replace(holds_rollout=True) if problem.reason == REASON else problem for problem in problems]
         if self.accepted and all(problem.reason != REASON for problem in problems):
             with contextlib.suppress(OSError):  # the next loop tries again
-                pods.annotate(VALIDATED, 'true')
+                pods.report(VALIDATED, 'true')
         return problems
 
     def accept(self, name: str, key: str, value: Optional[bytes]) -> Optional[Problem]:

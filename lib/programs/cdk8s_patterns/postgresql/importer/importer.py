@@ -11,7 +11,7 @@ from ...backup import backup_metrics
 from ...common import kube_api, reports
 from ...common.log_once import LogOnce
 from ...daemon import main_loop
-from ...daemon.status_report import MAX_LENGTH, StatusReport, annotate
+from ...daemon.status_report import MAX_LENGTH, StatusReport
 from . import import_target
 from .database_import import DatabaseImport
 from .import_comparison import Comparison
@@ -20,9 +20,9 @@ from .import_session import Session
 from .import_source import Source
 from .import_transfer import Transfer
 
-PHASE, STATUS = 'cdk8s-patterns/import', 'cdk8s-patterns/import-status'
-# The controller sets it when `dataImport` is removed. For the next import, it removes all three annotations.
-REMOVED = 'cdk8s-patterns/import-removed'
+PHASE, STATUS = 'import', 'import-status'
+# The controller sets it when `dataImport` is removed. For the next import, it removes all three reports.
+REMOVED = 'import-removed'
 # The first that a database has is that of the whole import.
 PHASES = ('blocked', 'waiting', 'copying', 'catching-up', 'ready', 'cutting-over', 'done')
 STALLED, READY = PHASES[:2], PHASES[-3:]
@@ -60,7 +60,7 @@ class Importer:
         self.status = StatusReport(namespace, name + '-import')
         self.reported: Optional[str] = None
         self.next_report = 0.0
-        self.was_annotated = False
+        self.has_reported = False
         self.log = LogOnce()
 
     def phase(self) -> str:
@@ -70,12 +70,12 @@ class Importer:
         return reports.read(self.namespace, self.name)
 
     def recall(self) -> None:
-        """Tells a restart of this pod from a new import."""
-        annotations = self.statefulset()['metadata'].get('annotations', {})
-        self.was_annotated = PHASE in annotations
+        """Distinguishes a restart of this pod from a new import."""
+        found = reports.of(self.statefulset()['metadata'])
+        self.has_reported = PHASE in found
         for name, one in self.imports.items():
             ends = tuple('%s: %s' % (name, message) for message in ('imported', LEFT_OPEN))
-            one.has_ended = REMOVED in annotations or any(line.startswith(ends) for line in annotations.get(STATUS, '').splitlines())
+            one.has_ended = REMOVED in found or any(line.startswith(ends) for line in found.get(STATUS, '').splitlines())
 
     def finish(self, one: DatabaseImport) -> None:
         while one.step.phase != 'done':
@@ -94,17 +94,17 @@ class Importer:
         for note in notes:
             self.log(note, note)
         statefulset = self.statefulset()
-        annotations = statefulset['metadata'].get('annotations', {})
-        if self.was_annotated and PHASE not in annotations:
+        found = reports.of(statefulset['metadata'])
+        if self.has_reported and PHASE not in found:
             sys.exit('the import is declared again, so this process starts again')
         for key, value in ((STATUS, '\n'.join(states + notes)), (PHASE, phase)):
-            if annotations.get(key) != value:
-                annotate(self.namespace, self.name, key, value, kube_api.call)
-        self.was_annotated = True
+            if found.get(key) != value:
+                reports.write(self.namespace, self.name, {key: value}, kube_api.call)
+        self.has_reported = True
         if phase == 'blocked':
             blocked = ('%s: %s' % (name, one.message) for name, one in self.imports.items() if one.step.phase == phase)
             self.status.event(statefulset, 'Warning', 'ImportBlocked', '; '.join(blocked)[:MAX_LENGTH])
-        elif phase == 'done' and annotations.get(PHASE) != phase:
+        elif phase == 'done' and found.get(PHASE) != phase:
             self.status.event(statefulset, 'Normal', 'Imported', 'the imported databases accept clients')
 
     def sources(self) -> dict:

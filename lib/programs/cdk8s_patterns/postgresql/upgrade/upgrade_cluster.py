@@ -99,7 +99,8 @@ class Cluster:
     def confirmation(self) -> Optional[str]:
         """Returns the request of `confirmDataDeletion`, or None."""
         loss = 'the data of %s, which is copied from the primary again,' % self.me
-        return approval.request(self.statefulset['metadata'], loss, self.me, 'upgrade', self.record.get('new'))
+        metadata = self.statefulset['metadata']
+        return approval.request(metadata, loss, self.me, 'upgrade', self.record.get('new'), by_member=True)
 
 
 def is_ready(pod: dict) -> bool:

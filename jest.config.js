@@ -1,3 +1,11 @@
+/** The packages that are ES modules. */
+const MODULES = [
+  '@exodus/bytes', 'fast-check', 'parse-duration', 'pure-rand',
+  // execa, and its dependencies
+  'execa', '@sec-ant/readable-stream', '@sindresorhus/merge-streams', 'figures', 'get-stream', 'human-signals', 'is-plain-obj', 'is-stream',
+  'is-unicode-supported', 'npm-run-path', 'parse-ms', 'path-key', 'pretty-ms', 'strip-final-newline', 'unicorn-magic', 'which-command', 'yoctocolors',
+];
+
 module.exports = {
   testMatch: ['<rootDir>/test/**/*.test.ts'],
   // only ends a test that hangs: a busy machine can be twenty times slower than an idle one
@@ -10,7 +18,8 @@ module.exports = {
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/test/e2e/'],
   // the packages that `.ci/run` makes have package files of their own
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],
-  // these packages are ES modules
   transform: { '\\.ts$|/node_modules/.*\\.js$': require.resolve('./test/jest/transform.js') },
-  transformIgnorePatterns: ['/node_modules/(?!fast-check/|pure-rand/|@exodus/bytes/|parse-duration/)'],
+  transformIgnorePatterns: [`^(?!.*/node_modules/(${MODULES.join('|')})/).*/node_modules/`],
+  // it exports nothing to `require`
+  moduleNameMapper: { '^unicorn-magic$': '<rootDir>/node_modules/unicorn-magic/node.js' },
 };

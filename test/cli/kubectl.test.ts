@@ -65,6 +65,12 @@ test('a call ends at its time limit, also if a plugin keeps its streams open', a
   await expect(aKubectl('sleep 3; true').kubectl.run(['get'], { seconds: 0.1 })).rejects.toThrow('no response');
 });
 
+test('a call has its answer at the time limit, if a browser for the login keeps its streams open', async () => {
+  const { kubectl } = aKubectl('(sleep 5; echo late) & echo answer');
+
+  await expect(kubectl.run(['get'], { seconds: 2 })).resolves.toBe('answer\n');
+});
+
 test('without a proxy, a log is passed on while kubectl still reads it', async () => {
   const { kubectl, warn } = aKubectl('echo first; for _ in 1 2 3 4 5; do [ -e shown ] && exit; sleep 1; done; exit 1');
   const cluster = await ClusterReader.ofBuiltIn(kubectl);

@@ -1,4 +1,5 @@
-import { ChildProcess, spawn } from 'child_process';
+import type { ChildProcess } from 'child_process';
+import { addAbortListener } from 'events';
 import { isatty } from 'tty';
 
 /** A command that is still running this long after a message probably waits for the user. */
@@ -31,40 +32,39 @@ export interface RunOptions {
 export type KubectlCall = (args: string[], options?: RunOptions) => Promise<string>;
 
 /** Runs a command to its end, whatever its exit code. */
-export function run(command: string, args: string[], given: RunOptions = {}): Promise<CommandResult> {
-  const { input = '', seconds = 120, mayPrompt, onPause, ...options } = given;
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { killSignal: 'SIGKILL', stdio: [mayPrompt && isatty(0) ? 'inherit' : 'pipe', 'pipe', 'pipe'], ...options });
-    const kill = (): void => {
-      child.kill('SIGKILL');
-      // its own children may keep them open
-      [child.stdout, child.stderr].forEach((stream) => stream!.destroy());
-    };
-    // the option `timeout` would keep Node.js running if the command doesn't exist
-    const timer = setTimeout(kill, seconds * 1000);
-    let pause: NodeJS.Timeout | undefined;
-    const output = { stdout: '', stderr: '' };
-    for (const stream of ['stdout', 'stderr'] as const) {
-      child[stream]!.setEncoding('utf8').on('data', (chunk) => {
-        output[stream] += chunk;
-        if (output[stream].length > MAX_OUTPUT_MIB * 1024 ** 2) {
-          reject(new Error(`it returned more than ${MAX_OUTPUT_MIB} MiB: select fewer objects`));
-          kill();
-        }
-      });
-    }
-    child.stderr!.on('data', () => {
-      clearTimeout(pause);
-      pause = setTimeout(() => onPause?.(output.stderr), PAUSE_MS);
-    });
-    child.on('error', reject);
-    child.on('close', (code) => {
-      [timer, pause].forEach(clearTimeout);
-      resolve({ code: code ?? -1, ...output });
-    });
-    child.stdin?.on('error', () => {}); // a command may exit before it has read its input
-    child.stdin?.end(input);
+export async function run(command: string, args: string[], options: RunOptions = {}): Promise<CommandResult> {
+  const { input = '', seconds = 120, signal, detached, env, mayPrompt, onPause } = options;
+  const { execa } = await import('execa');
+  const cancelSignal = AbortSignal.any([AbortSignal.timeout(seconds * 1000), signal ?? []].flat());
+  const child = execa(command, args, {
+    ...mayPrompt && isatty(0) ? { stdin: 'inherit' } : { input },
+    env,
+    extendEnv: false,
+    detached,
+    cleanup: false,
+    cancelSignal,
+    killSignal: 'SIGKILL',
+    maxBuffer: MAX_OUTPUT_MIB * 1024 ** 2,
+    stripFinalNewline: false,
+    reject: false,
   });
+  // its own children, such as a credential plugin, may keep the streams open
+  using _ = addAbortListener(cancelSignal, () => [child.stdout, child.stderr].forEach((stream) => stream.destroy()));
+  let messages = '';
+  const pause = setTimeout(() => messages && onPause?.(messages), PAUSE_MS);
+  child.stderr.on('data', (chunk) => {
+    messages += chunk;
+    pause.refresh();
+  });
+  const result = await child.finally(() => clearTimeout(pause));
+  signal?.throwIfAborted();
+  if (result.isMaxBuffer) {
+    throw new Error(`it returned more than ${MAX_OUTPUT_MIB} MiB: select fewer objects`);
+  }
+  if (child.pid === undefined) {
+    throw result.cause;
+  }
+  return { code: result.exitCode ?? -1, stdout: result.stdout, stderr: result.stderr };
 }
 
 /** Returns the exit code of a process when its streams have closed, and -1 if it was killed or didn't start. */

@@ -20,7 +20,8 @@ const MODE = /(insecure|invalid|bad|wrong)\b.{0,20} permissions|world[- ](writab
 const NOT_EMPTY = /lost\+found|(is not|isn't|must be) empty|has files in it/i;
 const DENIED = /permission denied(?! (for|to) | \(public)|\bEACCES\b|AccessDeniedException|path .* is denied/i;
 const MISSING = anyOf(
-  /no such file|ENOENT|not ?found|NoSuchFile|(does not|doesn't) exist|(cannot|can't|could not|unable to) (find|locate)/,
+  /no such file|\bENOENT|not ?found|NoSuchFile|(does not|doesn't) exist/,
+  /(cannot|can't|could not|unable to) (find|locate)/,
   /failed opening|could not open input|unable to access|directory index of|cannot serve directory/,
 );
 const LOCKED = /already locked|is locked|(held|locked|in use|opened) by another|\block\b.*temporarily unavailable/i;

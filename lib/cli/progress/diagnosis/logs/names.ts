@@ -21,7 +21,7 @@ const URL_HOST = /\b([a-z]+):\/\/(?:[^\s/]*@)?([\w.-]+)(?![\w.@-]|:\S)/g;
 const MANUAL = /\b(see|visit|read|docs?|documentation|information|details|report|error at)\b[\w :,]{0,30}https?:\S+/gi;
 const SOURCE_FILE = /\.([cm]?[jt]s|py|rb|go|java|kt|php|rs|c|cc|cs|exs?|conf|sh)$|^(on|at|to|dns|net|errno|code)$/;
 const BEFORE_NAME = anyOf(
-  /ENOTFOUND|EAI_AGAIN|\blookup(?= \S+(?: on |: ))|UnknownHostException:|getaddrinfo for|bad address|can't find/,
+  /\bENOTFOUND|EAI_AGAIN|\blookup(?= \S+(?: on |: ))|UnknownHostException:|getaddrinfo for|bad address|can't find/,
   /(?:to resolve|resolve (?:host ?name|address):?|host(?: name)?)(?= \\?['"])|resolve host:|in upstream/,
 );
 const LOOKED_UP = new RegExp(`(?:${BEFORE_NAME.source}) \\\\?['"]?([a-z][\\w.-]*\\w)`, 'i');

@@ -41,9 +41,9 @@ describe('the report of inspect', () => {
 
     expect(report({ locks: [...readers, session(2, [1], 50), session(1, [], 300)] }).split('\n').slice(0, 6)).toEqual([
       'Session 1 blocks 4 sessions.',
-      '  blocker: 1, shop from web, idle in transaction for 5 min: statement 1',
-      '  waiting: 2, shop from web, blocked for 50 s: statement 2',
-      '  waiting: 3, shop from web, blocked for 37 s: statement 3',
+      '  blocker: 1, shop from web, idle in transaction for 5m: statement 1',
+      '  waiting: 2, shop from web, blocked for 50s: statement 2',
+      '  waiting: 3, shop from web, blocked for 37s: statement 3',
       '  waiting: 2 more',
       '  to end the blocker: run select pg_terminate_backend(1)',
     ]);

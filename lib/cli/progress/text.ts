@@ -1,8 +1,7 @@
 import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, linesOf } from './diagnosis';
-import { forTerminal, textTable } from '../terminal';
+import { durationText, forTerminal, textTable } from '../terminal';
 
 const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'MEMORY', 'VERSION', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
-const UNITS: [name: string, seconds: number][] = [['d', 86400], ['h', 3600], ['m', 60]];
 /** The objects of a kind that are named. */
 const MAX_NAMES = 3;
 
@@ -63,12 +62,7 @@ function tableOf(namespace: string, constructs: ConstructStatus[], now: number, 
 
 /** Returns a text such as `5m ago`. */
 export function ageOf(time: string | undefined, now: number): string {
-  if (time === undefined) {
-    return '';
-  }
-  const seconds = Math.max(0, now - Date.parse(time)) / 1000;
-  const [unit, length] = UNITS.find(([, one]) => seconds >= 2 * one) ?? ['s', 1];
-  return `${Math.floor(seconds / length)}${unit} ago`;
+  return time ? `${durationText(Math.floor(Math.max(0, now - Date.parse(time)) / 1000))} ago` : '';
 }
 
 function detailsOf({ namespace, name }: ConstructStatus, diagnosis: Diagnosis): string[] {

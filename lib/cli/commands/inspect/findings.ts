@@ -1,4 +1,4 @@
-import { forTerminal, sizeText } from '../../terminal';
+import { durationText, forTerminal, sizeText } from '../../terminal';
 import { NEARLY_FULL, Results, SLOW_SECONDS, Session } from './inspector';
 
 /** What the report needs beside the results. */
@@ -24,9 +24,9 @@ export function findingsOf(results: Results, context: Context): Finding[] {
   return [
     ...queues.slice(0, MAX_BLOCKERS).map((queue) => lockQueue(queue, context)),
     ...prepared.map(({ seconds, remedy, database }): Finding =>
-      [`A prepared transaction has been open for ${duration(seconds)}.`, `to undo it: ${run(remedy, database)}`]),
+      [`A prepared transaction has been open for ${durationText(seconds ?? 0)}.`, `to undo it: ${run(remedy, database)}`]),
     ...transactions.filter(({ id }) => !queues.some(({ blocker }) => blocker.id === id)).map((session): Finding => [
-      `A transaction has been open for ${duration(session.seconds)}, which keeps old rows from being removed.`,
+      `A transaction has been open for ${durationText(session.seconds ?? 0)}, which keeps old rows from being removed.`,
       describe(session, context),
       `to end it: ${run(context.kill(session.id))}`,
     ]),
@@ -92,7 +92,7 @@ function inPlainText({ plain = [] }: Results, context: Context): Finding[] {
 
 function describe(session: Omit<Session, 'blockers'>, context: Context): string {
   const { id, user, address, state, seconds, statement } = session;
-  return `${id}, ${user} from ${context.clientAt(address)}, ${state} for ${duration(seconds)}: ${shortened(statement)}`;
+  return `${id}, ${user} from ${context.clientAt(address)}, ${state} for ${durationText(seconds ?? 0)}: ${shortened(statement)}`;
 }
 
 /** Returns a statement as one short line. */
@@ -100,13 +100,4 @@ export function shortened(statement: string | null): string {
   const characters = [...(statement ?? '').trim().replace(/\s+/g, ' ')];
   return forTerminal(characters.slice(0, MAX_STATEMENT_LENGTH).join(''))
     + (characters.length > MAX_STATEMENT_LENGTH ? '…' : '');
-}
-
-export function duration(given: number | null): string {
-  const seconds = given ?? 0;
-  if (seconds < 1) {
-    return `${Number((1000 * seconds).toPrecision(2))} ms`;
-  }
-  const [unit, length] = seconds < 120 ? ['s', 1] : seconds < 7200 ? ['min', 60] : ['h', 3600];
-  return `${Math.round(seconds / length)} ${unit}`;
 }

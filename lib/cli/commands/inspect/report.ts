@@ -1,5 +1,5 @@
-import { forTerminal, sizeText, textTable } from '../../terminal';
-import { Context, Finding, duration, shortened } from './findings';
+import { durationText, forTerminal, sizeText, textTable } from '../../terminal';
+import { Context, Finding, shortened } from './findings';
 import type { Inspector, Results } from './inspector';
 
 const MAX_CLIENTS = 5;
@@ -45,7 +45,7 @@ export function reportOf(inspector: Inspector, inspection: Inspection, findings:
   const verdict = incomplete.length > 0
     ? `Not checked, or only in part: ${incomplete.join(', ')}.` : 'No problem found.';
   const rows = [...statements].sort((a, b) => b.seconds - a.seconds).map(({ seconds, calls, statement }) =>
-    [duration(seconds), String(calls), duration(seconds / calls), shortened(statement)]);
+    [durationText(seconds), String(calls), durationText(seconds / calls), shortened(statement)]);
   const table = { title: 'Costliest statements:', rows: [['total', 'calls', 'each', 'statement'], ...rows] };
   const largest = [...tables].sort((a, b) => b.bytes - a.bytes).map(({ name, bytes }) => `${name} ${sizeText(bytes)}`);
   return [

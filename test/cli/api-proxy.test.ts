@@ -34,7 +34,7 @@ const listOf = (...names: string[]) => [200, { items: names.map((name) => ({ met
 const refusal = (plural: string) => [403,
   { kind: 'Status', reason: 'Forbidden', message: `${plural} is forbidden: no` }];
 const resource = (kind: string, scope = 'Namespaced') =>
-  ({ resource: `${kind.toLowerCase()}s`, scope, responseKind: { kind } });
+  ({ resource: `${kind.toLowerCase()}s`, scope, verbs: ['get', 'list'], responseKind: { kind } });
 
 const proxyIn = (folder: string) => JSON.parse(readFileSync(join(folder, 'proxy'), 'utf8'));
 afterEach(() => jest.restoreAllMocks());
@@ -140,6 +140,21 @@ describe('a read through the proxy', () => {
       { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'b' } },
     ]);
     expect(requests().map((path) => /(\w+)\?/.exec(path)![1])).toEqual(['deployments', 'jobs', 'pods']);
+  });
+
+  test('finds an object of a version that the cluster has dropped, in the preferred one', async () => {
+    const versions = ['v2', 'v1'].map((version) => ({ version, resources: [resource('Widget')] }));
+    const { kubectl, requests } = await aCluster({
+      '/api': [[200, { items: [] }]],
+      '/apis': [[200, { items: [{ metadata: { name: 'acme.io' }, versions }] }]],
+    });
+    const widgets = ['v1', 'v1beta1']
+      .map((name) => ({ apiVersion: `acme.io/${name}`, kind: 'Widget', metadata: { name } }));
+
+    await (await ClusterReader.open(kubectl)).find(widgets, 'shop');
+
+    expect(requests().slice(2).sort())
+      .toEqual(['/apis/acme.io/v1/namespaces/shop/widgets/v1', '/apis/acme.io/v2/namespaces/shop/widgets/v1beta1']);
   });
 
   test('discovers the preferred version of each kind, and its scope', async () => {

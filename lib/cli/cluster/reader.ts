@@ -42,6 +42,11 @@ export class ClusterReader {
     this.resources = new Map(known.map((resource) => [resourceOf(resource), resource]));
   }
 
+  /** The resources whose objects are in a namespace. */
+  public get namespaced(): string[] {
+    return this.known.filter(({ namespaced }) => namespaced).map(resourceOf);
+  }
+
   /** Returns the resource of a refused list, whose message has a plural such as `deployments.apps`. */
   public resourceRefusedBy(refusal: string): string {
     const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(refusal) ?? [];
@@ -83,11 +88,13 @@ export class ClusterReader {
   public async findPermitted(objects: KubeObject[], namespace = ''): Promise<Answer> {
     const known = await this.withAll(objects.map(resourceOf));
     const references = objects.filter((object) => object.metadata.name && known.has(resourceOf(object)))
-      .map((object) => ({
-        resource: { ...known.get(resourceOf(object))!, apiVersion: object.apiVersion },
-        name: object.metadata.name,
-        namespace: object.metadata.namespace || namespace,
-      }));
+      .map((object) => {
+        const { versions, ...preferred } = known.get(resourceOf(object))!;
+        // a record may name a version that an update of an operator has removed
+        const apiVersion = versions?.includes(object.apiVersion) === false ? preferred.apiVersion : object.apiVersion;
+        const { name, namespace: own } = object.metadata;
+        return { resource: { ...preferred, apiVersion }, name, namespace: own || namespace };
+      });
     return references.length === 0 ? { objects: [], refusals: [] } : this.reads.find(references);
   }
 

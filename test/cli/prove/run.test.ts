@@ -85,7 +85,7 @@ describe('the clean-up', () => {
 describe('prove changes nothing', () => {
   test.each<[string, Partial<SimulatedCluster>]>([
     ['the namespace \'test\' isn\'t empty, it has widget.acme.io/a', { content: ['widget.acme.io/a'] }],
-    ['kubectl get failed', { content: [], rejects: /^get widgets/ }],
+    ['kubectl get failed', { content: [], rejects: /^get .*Widget/ }],
     ['retains its volumes, and you may not patch', { rejects: /^auth/ }],
     ['could bind the existing PersistentVolume old', { volumes: [{ metadata: { name: 'old' }, spec: { storageClassName: 'disk' } }] }],
   ])('%s', async (error, changes) => {

@@ -9,10 +9,10 @@ test.each([
   ['kubernetes.io/no-provisioner', 'no default StorageClass that provisions volumes'],
 ])('prove checks the newest of two default classes, with the provisioner %s', async (provisioner, error) => {
   const lists: { [type: string]: object[] } = {
-    storageclasses: [aDefault('a', '2024-01-01', 'disk'), aDefault('b', '2025-01-01', provisioner)],
-    persistentvolumes: [{ metadata: { name: 'precious' }, spec: { storageClassName: 'b' } }],
+    'StorageClass.storage.k8s.io': [aDefault('a', '2024-01-01', 'disk'), aDefault('b', '2025-01-01', provisioner)],
+    'PersistentVolume': [{ metadata: { name: 'precious' }, spec: { storageClassName: 'b' } }],
   };
-  const kubectl = async ([, type]: string[]) => type in lists ? JSON.stringify({ items: lists[type] }) : '';
+  const cluster: any = { find: async () => [], list: async ([resource]: string[]) => lists[resource] };
   const instance: any = { name: 'my-app', objects: [statefulSet({ [`${CLAIM}.spec.storageClassName`]: undefined })] };
-  await expect(new Sandbox(kubectl, 'test', instance, []).open()).rejects.toThrow(error);
+  await expect(new Sandbox(async () => '', cluster, 'test', instance, []).open()).rejects.toThrow(error);
 });

@@ -5,6 +5,21 @@ const aVolume = (name: string, namespace: string) => ({
   spec: { storageClassName: 'disk', persistentVolumeReclaimPolicy: 'Retain', claimRef: { namespace, name: 'data-orders-0', uid: name } },
 });
 
+const RESOURCES = `events v1 true Event
+namespaces v1 false Namespace
+persistentvolumeclaims v1 true PersistentVolumeClaim
+persistentvolumes v1 false PersistentVolume
+pods v1 true Pod
+statefulsets apps/v1 true StatefulSet
+storageclasses storage.k8s.io/v1 false StorageClass
+widgets acme.io/v1 true Widget`;
+
+/** `path`: such as `widget.acme.io/a`. */
+function objectCalled(path: string) {
+  const [, kind, group, name] = /^(\w+)\.?(.*)\/(.*)/.exec(path)!;
+  return { apiVersion: group ? `${group}/v1` : 'v1', kind, metadata: { name } };
+}
+
 /** Responds like kubectl, for the database `orders` in the namespace `test` with five writes per second. Needs fake timers. */
 export class SimulatedCluster {
   public readonly calls: string[] = [];
@@ -26,14 +41,17 @@ export class SimulatedCluster {
   private pausedUntil = 0;
 
   public async run(args: string[], input = ''): Promise<CommandResult> {
-    const call = args.slice(2).join(' ');
-    expect(args.slice(0, 2)).toEqual(['--context=simulated', '--namespace=test']);
+    const [context, ...rest] = args;
+    const call = rest.filter((word) => word !== '--namespace=test').join(' ');
+    expect(context).toBe('--context=simulated');
+    // discovery has no namespace, and a request for single objects has theirs in its input
+    expect(rest.includes('--namespace=test') || /^(api-resources|get --filename=-)/.test(call)).toBe(true);
     this.calls.push(call);
     this.write();
     if (this.rejects.test(`${call} ${input}`)) {
       return { code: 1, stdout: '', stderr: 'denied <b>|\u001b[2J' };
     }
-    const response = this.respond(call, input) ?? '';
+    const response = this.respond(call.startsWith('get --filename') ? `get one ${JSON.parse(input).items[0].kind}` : call, input) ?? '';
     return { code: 0, stdout: Array.isArray(response) ? JSON.stringify({ items: response }) : String(response), stderr: '' };
   }
 
@@ -54,15 +72,15 @@ export class SimulatedCluster {
     }
     this.volumes = this.volumes.filter(({ metadata }) => !call.startsWith(`patch persistentvolume ${metadata.name} `));
     const responses = {
-      'get namespace': () => this.content && 'namespace/test',
-      'api-resources': () => 'events\nwidgets.acme.io\n',
-      'get widgets.acme.io ': () => this.content!.join('\n'),
-      'get storageclasses': () => [{ metadata: { name: 'disk' }, reclaimPolicy: 'Retain' }],
+      'get one Namespace': () => this.content ? [{ metadata: { name: 'test' } }] : [],
+      'get one PersistentVolumeClaim': () => [{ metadata: { uid: this.pausedUntil } }],
+      'api-resources': () => RESOURCES,
+      'Widget.acme.io ': () => this.content!.map(objectCalled),
+      'get StorageClass': () => [{ metadata: { name: 'disk' }, reclaimPolicy: 'Retain' }],
       '--selector': () => 'No resources found\n',
-      'get pvc': () => [],
-      'get persistentvolumes': () => this.volumes,
-      'get persistentvolumeclaim/': () => this.pausedUntil,
-      'get statefulsets,pods': () => ['primary', 'replica', 'replica'].map((role, i) => ({
+      'get PersistentVolumeClaim': () => [],
+      'get PersistentVolume': () => this.volumes,
+      'get StatefulSet.apps,Pod': () => ['primary', 'replica', 'replica'].map((role, i) => ({
         kind: 'Pod',
         metadata: { name: `orders-${i}`, labels: { role }, ownerReferences: [{ kind: 'StatefulSet' }] },
         status: { conditions: [{ type: 'Ready', status: 'True' }] },

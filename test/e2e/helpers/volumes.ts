@@ -16,8 +16,10 @@ const claimOf = (pod: string): string => `persistentvolumeclaim/data-${pod}`;
 
 /** Deletes a member's claim with its data; returns a function that waits for the new claim. */
 export async function deleteClaim(pod: string): Promise<() => Promise<unknown>> {
-  const hasNewClaim = await faults.deleteClaim(pod);
-  return () => waitFor(`a new claim of ${pod}`, ANOTHER_CLAIM_SECONDS, hasNewClaim);
+  const uid = async (): Promise<string> => (await get(claimOf(pod))).metadata.uid;
+  const previous = await uid();
+  await faults.deleteClaim(pod);
+  return () => waitFor(`a new claim of ${pod}`, ANOTHER_CLAIM_SECONDS, async () => await uid() !== previous);
 }
 
 /** Deletes the remaining claims of removed members, so that new pods aren't bound to the nodes of the old volumes. */

@@ -25,7 +25,7 @@ export class KubectlReads implements Reads {
 
   public async resources(): Promise<ApiResource[]> {
     const options = { ...WITH_LOGIN, harmless: PARTIAL_DISCOVERY };
-    return resourcesIn(await this.kubectl.run(['api-resources', '--no-headers'], options));
+    return resourcesIn(await this.kubectl.run(['api-resources', '--no-headers', '--verbs=list'], options));
   }
 
   public list(resources: ApiResource[], { seconds, ...options }: ListOptions): Promise<Answer> {

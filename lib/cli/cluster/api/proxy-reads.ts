@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'timers/promises';
 import type { KubeObject } from '../../../analysis/objects';
 import { RequestError, unreadable } from '../request-error';
 import type { ApiProxy } from './proxy';
-import type { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads } from './reads';
+import { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads, resourceOf } from './reads';
 
 /** The first request of a command may include a login in a browser. */
 const SECONDS = { login: 600, request: 120 };
@@ -24,7 +24,7 @@ interface ApiGroup {
   readonly metadata: { readonly name?: string };
   readonly versions?: {
     readonly version: string;
-    readonly resources?: { resource: string; scope: string; responseKind?: { kind: string } }[];
+    readonly resources?: { resource: string; scope: string; verbs?: string[]; responseKind?: { kind: string } }[];
   }[];
 }
 
@@ -39,14 +39,15 @@ export class ProxyReads implements Reads {
     const groups: ApiGroup[] = responses.flatMap((response) => JSON.parse(bodyOf(response)).items);
     const all = groups.flatMap(({ metadata: { name }, versions = [] }) =>
       versions.flatMap(({ version, resources = [] }) =>
-        resources.filter(({ responseKind }) => responseKind?.kind).map(({ resource, scope, responseKind }) => ({
-          apiVersion: name ? `${name}/${version}` : version,
-          kind: responseKind!.kind,
-          plural: resource,
-          namespaced: scope === 'Namespaced',
-          group: name,
-        }))));
-    return [...Map.groupBy(all, ({ kind, group }) => `${kind}.${group}`).values()].map(([{ group: _, ...one }]) => one);
+        resources.filter(({ responseKind, verbs }) => responseKind?.kind && verbs?.includes('list'))
+          .map(({ resource, scope, responseKind }) => ({
+            apiVersion: name ? `${name}/${version}` : version,
+            kind: responseKind!.kind,
+            plural: resource,
+            namespaced: scope === 'Namespaced',
+          }))));
+    return [...Map.groupBy(all, resourceOf).values()]
+      .map((served) => ({ ...served[0], versions: served.map(({ apiVersion }) => apiVersion) }));
   }
 
   public async list(resources: ApiResource[], { namespace, seconds, ...query }: ListOptions): Promise<Answer> {

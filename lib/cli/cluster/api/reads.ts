@@ -6,6 +6,8 @@ export interface ApiResource {
   readonly kind: string;
   readonly plural: string;
   readonly namespaced: boolean;
+  /** Each `apiVersion` that the server has for the kind, if that is known. */
+  readonly versions?: string[];
 }
 
 /** The objects of a list. Without a namespace, they are those of all namespaces. */
@@ -44,7 +46,7 @@ export interface Answer {
 
 /** The requests to a cluster that change nothing. Each other failure than a refusal is a `RequestError`. */
 export interface Reads {
-  /** Returns the preferred version of each kind. */
+  /** Returns the preferred version of each kind that can be listed. */
   resources(): Promise<ApiResource[]>;
   list(resources: ApiResource[], options: ListOptions): Promise<Answer>;
   /** Leaves out the objects that don't exist. */

@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { CLUSTER_OPTIONS, callerOf, manifestsOf, nameAndSources, openSession } from '../../cluster';
+import { CLUSTER_OPTIONS, manifestsOf, nameAndSources, openSession } from '../../cluster';
 import { Instance, PRODUCTS, findMembers } from '../../databases';
 import { SOURCES_HELP, readManifests } from '../../manifests';
 import { untilStopped } from '../../system';
@@ -54,8 +54,8 @@ export const command: Command = {
       print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
       return ExitCode.OK;
     }
-    const kubectl = callerOf(await openSession(invocation, { ownNamespace: plan.namespace, builtInOnly: true }));
-    const report = await untilStopped(invocation, (signal) => new Proof(kubectl, plan, signal, warn).run());
+    const session = await openSession(invocation, { ownNamespace: plan.namespace });
+    const report = await untilStopped(invocation, (signal) => new Proof(session, plan, signal, warn).run());
     print(FORMATS[options.format](report));
     if (report.verdict === 'failed') {
       return ExitCode.FAILED;

@@ -21,13 +21,9 @@ export class Faults {
     return this.kubectl(['delete', 'pod', pod, '--wait=false']);
   }
 
-  /** Deletes a member's claim with its data, which takes effect when its pod is gone. Returns a check for the new claim. */
-  public async deleteClaim(pod: string): Promise<() => Promise<boolean>> {
-    const claim = `persistentvolumeclaim/data-${pod}`;
-    const uid = () => this.kubectl(['get', claim, '--output=jsonpath={.metadata.uid}']);
-    const previous = await uid();
-    await this.kubectl(['delete', claim, '--wait=false']);
-    return async () => await uid() !== previous;
+  /** Deletes a member's claim with its data, which takes effect when its pod is gone. */
+  public deleteClaim(pod: string): Promise<string> {
+    return this.kubectl(['delete', `persistentvolumeclaim/data-${pod}`, '--wait=false']);
   }
 
   /** Sends a signal to processes of a container, by their names. */

@@ -1,13 +1,13 @@
 import { DECLARED, KubeObject, reportsName, reportsOf } from '../../../analysis/objects';
 import { isReady, reportedReason } from '../../progress/diagnosis';
+import type { Session } from '../../cluster';
 import { Instance, partOf } from '../../databases';
-import type { KubectlCall } from '../../system';
 
 export { isReady };
 
 /** Returns the pods of the members if they, the controller and the load are ready. Otherwise throws the reasons that Kubernetes reports. */
-export async function readyMembers(kubectl: KubectlCall, instance: Instance): Promise<KubeObject[]> {
-  const objects: KubeObject[] = JSON.parse(await kubectl(['get', 'statefulsets,pods', '--output=json'])).items;
+export async function readyMembers({ cluster, namespace }: Session, instance: Instance): Promise<KubeObject[]> {
+  const objects = await cluster.list(['StatefulSet.apps', 'Pod'], namespace);
   const pods = objects.filter(({ kind }) => kind === 'Pod');
   const ownedBy = (owner: string) => pods.filter(({ metadata }) => metadata.ownerReferences?.[0].kind === owner);
   const [members, { replicas }] = [ownedBy('StatefulSet'), partOf(instance, 'StatefulSet').spec];
@@ -18,8 +18,7 @@ export async function readyMembers(kubectl: KubectlCall, instance: Instance): Pr
   ];
   if (problems.length > 0) {
     const name = reportsName(instance.name);
-    const status = instance.objects.some(({ metadata }) => metadata.name === name)
-      ? JSON.parse(await kubectl(['get', `configmap/${name}`, '--output=json'])) : undefined;
+    const [status] = await cluster.find([{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } }], namespace);
     const reasons = objects.flatMap((object) => reportsOf(object, status).why || []);
     throw new Error([...problems, ...reasons].join('; '));
   }

@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../../analysis/objects';
 import { Instance, partOf } from '../../databases';
+import { Session, callerOf } from '../../cluster';
 import { KubectlCall, Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { Faults } from './faults';
@@ -46,12 +47,13 @@ export class Proof {
 
   /** `signal` ends the run. It doesn't interrupt the creation of objects or the clean-up, so that none is missed. */
   public constructor(
-    kubectl: KubectlCall,
+    private readonly session: Session,
     private readonly plan: Plan,
     private readonly signal: AbortSignal,
     private readonly log: (line: string) => void,
   ) {
-    this.sandbox = new Sandbox(kubectl, plan.namespace, plan.instance, plan.objects);
+    const kubectl = callerOf(session);
+    this.sandbox = new Sandbox(kubectl, session.cluster, plan.namespace, plan.instance, plan.objects);
     this.kubectl = async (args, options) => {
       signal.throwIfAborted();
       return kubectl(args, { ...options, signal });
@@ -91,7 +93,7 @@ export class Proof {
     this.signal.throwIfAborted();
     this.log(`creating ${instance.name} in the namespace ${namespace}`);
     await this.sandbox.create(objects.filter(({ kind }) => kind !== 'Pod'));
-    await this.until('ready members', START_SECONDS, () => readyMembers(this.kubectl, instance));
+    await this.until('ready members', START_SECONDS, () => readyMembers(this.session, instance));
     await this.sandbox.create(objects.filter(({ kind }) => kind === 'Pod'));
     await this.stable('the first writes', START_SECONDS);
     for (const [i, name] of scenarios.entries()) {
@@ -105,13 +107,13 @@ export class Proof {
   }
 
   private async runScenario(name: string): Promise<ScenarioResult> {
-    const { load, waiting } = this;
+    const { load, waiting, session } = this;
     const { instance: { product }, perSecond, maxRecoverySeconds, maxPauseSeconds = Infinity } = this.plan;
     await load.mark('steady', true);
     await waiting.sleep(STEADY_SECONDS);
     const before = await this.until('a healthy instance', maxRecoverySeconds, () => this.healthy());
     await load.mark(name, false);
-    const isComplete = await SCENARIOS[name].cause({ ...before, product, waiting, faults: new Faults(this.kubectl) });
+    const isComplete = await SCENARIOS[name].cause({ ...before, product, waiting, session, faults: new Faults(this.kubectl) });
     const recovery = await this.stable('the recovery', maxRecoverySeconds, isComplete || undefined).catch((error: Error) => error);
     // throws if the run has ended, or has lost the cluster or the load: that says nothing about the instance
     await load.update();
@@ -149,7 +151,7 @@ export class Proof {
   /** Throws unless all members are ready, one is the primary, and writes are acknowledged. */
   private async healthy(): Promise<Pick<Situation, 'pods' | 'primary'>> {
     const { instance } = this.plan;
-    const pods = await readyMembers(this.kubectl, instance);
+    const pods = await readyMembers(this.session, instance);
     await this.load.checkWrites();
     const primaries = await instance.product.primaries(pods, this.kubectl);
     if (primaries.length !== 1) {

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
+import { ClusterReader, resourceOf } from '../../cluster';
 import { Instance, partOf } from '../../databases';
 import { KubectlCall, Waiting } from '../../system';
 import { InputError } from '../../terminal';
@@ -11,7 +12,7 @@ const LOCK = 'prove-lock';
 /** The objects that Kubernetes or an administrator adds to every namespace. */
 const DEFAULT_OBJECTS = /^(serviceaccount\/default|configmap\/(kube-root-ca\.crt|istio-ca-root-cert)|(resourcequota|limitrange)\/.*)$/;
 /** Records about objects, which expire by themselves. */
-const RECORDS = /^events(\.events\.k8s\.io)?$|\.metrics\.k8s\.io$/;
+const RECORDS = /^Event(\.events\.k8s\.io)?$|\.metrics\.k8s\.io$/;
 const DELETION_SECONDS = 300;
 const PROVISIONING_SECONDS = 60;
 const NAMED_OBJECTS = 5;
@@ -25,6 +26,7 @@ export class Sandbox {
   /** `objects`: everything that the run creates. */
   public constructor(
     private readonly kubectl: KubectlCall,
+    private readonly cluster: ClusterReader,
     private readonly namespace: string,
     private readonly instance: Instance,
     private readonly objects: KubeObject[],
@@ -32,8 +34,8 @@ export class Sandbox {
 
   /** Creates the namespace, or locks an existing one. Changes nothing if it isn't empty, or if its volumes couldn't be deleted. */
   public async open(): Promise<void> {
-    const { kubectl, namespace: name } = this;
-    const exists = await kubectl(['get', 'namespace', name, '--ignore-not-found', '--output=name']) !== '';
+    const { cluster, namespace: name } = this;
+    const exists = (await cluster.find([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }])).length > 0;
     const content = exists ? await this.content() : [];
     if (content.length > 0) {
       throw new InputError(`the namespace '${name}' isn't empty, it has ${abridged(content)}: name a new one, or leave --namespace out`);
@@ -77,8 +79,8 @@ export class Sandbox {
   }
 
   private async content(): Promise<string[]> {
-    const types = lines(await this.kubectl(['api-resources', '--namespaced', '--verbs=list', '--output=name'])).filter((type) => !RECORDS.test(type));
-    return lines(await this.kubectl(['get', types.join(','), '--output=name'])).filter((name) => !DEFAULT_OBJECTS.test(name));
+    const objects = await this.cluster.list(this.cluster.namespaced.filter((resource) => !RECORDS.test(resource)), this.namespace);
+    return objects.map((object) => `${resourceOf(object).toLowerCase()}/${object.metadata.name}`).filter((name) => !DEFAULT_OBJECTS.test(name));
   }
 
   private async checkStorageClass(): Promise<void> {
@@ -87,7 +89,7 @@ export class Sandbox {
       return;
     }
     const wanted = claim.spec.storageClassName;
-    const all = await this.list('storageclasses');
+    const all = await this.list('StorageClass.storage.k8s.io');
     // existing volumes belong to the user, and would keep the data of the test
     const classes = all.filter(({ provisioner }) => provisioner !== 'kubernetes.io/no-provisioner');
     const found = classes.find(({ metadata }) => metadata.name === (wanted ?? defaultClass(all)));
@@ -95,7 +97,7 @@ export class Sandbox {
       throw new InputError(`the cluster has no ${wanted === undefined ? 'default StorageClass' : `StorageClass '${wanted}'`} that provisions volumes: `
         + `set --storage-class to one of ${classes.map(({ metadata }) => metadata.name).join(', ') || 'a class that you create'}`);
     }
-    const available = (await this.list('persistentvolumes')).find(({ spec }) =>
+    const available = (await this.list('PersistentVolume')).find(({ spec }) =>
       spec.storageClassName === found.metadata.name && (!spec.claimRef || (spec.claimRef.namespace === this.namespace && !spec.claimRef.uid)));
     if (available !== undefined) {
       throw new InputError(`a claim could bind the existing PersistentVolume ${available.metadata.name}, and delete its data: set --storage-class to another class than '${found.metadata.name}'`);
@@ -110,7 +112,8 @@ export class Sandbox {
   /** A volume that is being provisioned would appear after the clean-up. One that takes longer has probably failed. */
   private async awaitProvisioning(): Promise<void> {
     const isProvisioning = ({ metadata, status }: KubeObject) => status.phase === 'Pending' && metadata.annotations?.['volume.kubernetes.io/storage-provisioner'];
-    await this.waiting.until('new volumes', PROVISIONING_SECONDS, async () => !(await this.list('pvc')).some(isProvisioning)).catch(() => {});
+    const claims = (): Promise<KubeObject[]> => this.list('PersistentVolumeClaim');
+    await this.waiting.until('new volumes', PROVISIONING_SECONDS, async () => !(await claims()).some(isProvisioning)).catch(() => {});
   }
 
   /** Starts the deletion of objects, and returns those that still existed. */
@@ -144,11 +147,11 @@ export class Sandbox {
   }
 
   private async volumes(): Promise<KubeObject[]> {
-    return (await this.list('persistentvolumes')).filter(({ spec }) => spec.claimRef?.namespace === this.namespace);
+    return (await this.list('PersistentVolume')).filter(({ spec }) => spec.claimRef?.namespace === this.namespace);
   }
 
-  private async list(type: string): Promise<KubeObject[]> {
-    return JSON.parse(await this.kubectl(['get', type, '--output=json'])).items;
+  private list(resource: string): Promise<KubeObject[]> {
+    return this.cluster.list([resource], this.namespace);
   }
 }
 

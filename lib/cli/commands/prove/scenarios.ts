@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
+import type { Session } from '../../cluster';
 import type { Product } from '../../databases';
 import type { Waiting } from '../../system';
 import type { Faults } from './faults';
@@ -9,6 +10,7 @@ export interface Situation {
   /** The member that accepts the writes: the primary of a database, or the leader of the load's queue. */
   readonly primary: KubeObject;
   readonly product: Product;
+  readonly session: Session;
   readonly faults: Faults;
   readonly waiting: Waiting;
 }
@@ -28,6 +30,11 @@ export interface Scenario {
 const FROZEN_SECONDS = 40;
 
 const nameOf = (pod: KubeObject): string => pod.metadata.name;
+
+async function uidOfClaim({ cluster, namespace }: Session, pod: KubeObject): Promise<string | undefined> {
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: `data-${nameOf(pod)}` } };
+  return (await cluster.find([claim], namespace))[0]?.metadata.uid;
+}
 
 /** The scenarios by name, in the order in which they run. */
 export const SCENARIOS: { readonly [name: string]: Scenario } = {
@@ -60,10 +67,11 @@ export const SCENARIOS: { readonly [name: string]: Scenario } = {
   'lose-volume': {
     description: 'the primary is force-deleted with its volume',
     needsPersistence: true,
-    async cause({ faults, primary }) {
-      const hasNewClaim = await faults.deleteClaim(nameOf(primary));
+    async cause({ faults, primary, session }) {
+      const previous = await uidOfClaim(session, primary);
+      await faults.deleteClaim(nameOf(primary));
       await faults.deleteByForce(nameOf(primary));
-      return hasNewClaim;
+      return async () => ![undefined, previous].includes(await uidOfClaim(session, primary));
     },
   },
   'force-delete-all': {

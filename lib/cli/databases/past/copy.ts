@@ -1,7 +1,8 @@
 import { createInterface } from 'readline';
+import { Readable } from 'stream';
 import { KubeObject, ObjectSet, idFor, podTemplateOf } from '../../../analysis/objects';
 import { COPY_OF, COPY_TIME, TASK_LABEL, statusesOf } from '../../progress/diagnosis';
-import { Session, Task, kubectlFor } from '../../cluster';
+import { RequestError, Session, Task, kubectlFor } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError, Terminal } from '../../terminal';
 import { labelOf } from '../instance';
@@ -29,9 +30,10 @@ export class Copy {
     const found = objects.ofType('Pod').find(({ metadata: { labels, annotations, deletionTimestamp }, status }) =>
       labels?.[COPY_OF] === members.metadata.name && !deletionTimestamp && ['Pending', 'Running'].includes(status.phase)
       && (annotations![COPY_TIME] === this.time || (annotations![TYPED] === this.typed && !isPresent)));
-    const { metadata } = found ?? await this.create(members, objects);
+    const pod = found ?? await this.create(members, objects);
+    const { metadata } = pod;
     const remove = kubectlFor(this.session, 'delete', 'job', metadata.labels![TASK_LABEL]);
-    const summary = await this.awaitServer(metadata.name, found === undefined);
+    const summary = await this.awaitServer(pod, found === undefined);
     this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations![COPY_TIME]}${summary}`);
     if (metadata.annotations![COPY_TIME] !== this.time) {
       this.warn(`it is the copy of your first '${this.typed}'. For a new one, use --at ${this.time}`);
@@ -65,17 +67,17 @@ export class Copy {
   }
 
   /** Shows the progress in the log, and returns what the server says of its data. */
-  private async awaitServer(pod: string, isNew: boolean): Promise<string> {
-    const { kubectl, namespace, cluster } = this.session;
+  private async awaitServer(pod: KubeObject, isNew: boolean): Promise<string> {
+    const { namespace, cluster } = this.session;
     const began = Date.now();
     for (let hasEnded = false; ; await new Waiting(0).sleep(1)) {
-      const child = kubectl.start(['logs', pod, `--namespace=${namespace}`, '--follow'], ['ignore', 'pipe', 'ignore']);
+      const end = new AbortController();
       const others: string[] = [];
       let problem: string | undefined;
-      for await (const line of createInterface({ input: child.stdout! })) {
+      for await (const line of createInterface({ input: Readable.from(this.logOf(pod, end.signal)) })) {
         const [, level, text] = MARKED.exec(line) ?? [];
         if (level === 'INFO' && text.startsWith(READY)) {
-          child.kill();
+          end.abort();
           return text.slice(READY.length);
         }
         if (level === 'INFO' && (isNew || Date.parse(line.split(' ')[0]) > began)) {
@@ -84,13 +86,25 @@ export class Copy {
         problem = level === 'ERROR' ? text : problem;
         others.push(line);
       }
-      const live = (await cluster.list(['Pod'], namespace, COPY_OF)).find(({ metadata }) => metadata.name === pod);
+      const live = (await cluster.list(['Pod'], namespace, COPY_OF)).find(({ metadata }) => metadata.name === pod.metadata.name);
       if (problem !== undefined || hasEnded) {
         throw new InputError(problem ?? `the copy has ended: ${causeOf(live) ?? others.slice(-5).join(' ')}`);
       }
       // the log of a pod that has just ended is read once more
       hasEnded = !['Pending', 'Running'].includes(live?.status.phase);
       isNew = false;
+    }
+  }
+
+  /** The log ends with its container or its connection. A pod that hasn't started has none. */
+  private async* logOf({ metadata, spec }: KubeObject, signal: AbortSignal): AsyncIterable<Buffer> {
+    const { cluster, namespace } = this.session;
+    try {
+      yield* cluster.logStream(namespace, metadata.name, { container: spec.containers[0].name, follow: true }, signal);
+    } catch (error) {
+      if (!(error instanceof RequestError)) {
+        throw error;
+      }
     }
   }
 }

@@ -15,7 +15,7 @@ export default tseslint.config(
     rules: {
       // the shape of what comes from outside, such as manifests, is `any`
       '@typescript-eslint/no-explicit-any': 'off',
-      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', ignoreRestSiblings: true }],
+      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', ignoreRestSiblings: true, ignoreUsingDeclarations: true }],
       'no-restricted-syntax': ['error', {
         selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]',
         message: 'Await it, or the test passes before its property is checked.',

@@ -1,5 +1,5 @@
 import {
-  POD_NAME_LABEL, containersOf, generatedSecretNames, podTemplateOf, selects, withoutOnDemand,
+  POD_NAME_LABEL, containersOf, generatedSecretNames, podSpecOf, podTemplateOf, selects, withoutOnDemand,
 } from '../analysis/objects';
 
 /** Things outside of the checked objects that these may refer to. */
@@ -51,8 +51,8 @@ class References {
       of: nameOf(object),
       kind: object.kind,
       namespace: object.metadata.namespace,
-      labels: podTemplateOf(object).metadata.labels,
-      spec: podTemplateOf(object).spec,
+      labels: podTemplateOf(object)!.metadata!.labels!,
+      spec: podSpecOf(object),
       claims: (object.spec.volumeClaimTemplates ?? []).map(({ metadata }: any) => metadata.name),
     }));
     const generated = this.ofKind('ConfigMap').flatMap(({ data }) => JSON.parse(data?.['secrets.json'] ?? '[]'));
@@ -75,7 +75,7 @@ class References {
   private podErrors({ of, spec, claims, namespace }: Pods): string[] {
     const volumes: any[] = spec.volumes ?? [];
     const declared = [...claims, ...volumes.map(({ name }) => name)];
-    const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }: any) => volumeMounts.map(({ name }: any) => name));
+    const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name));
     const sources = volumes.flatMap((volume) => volume.projected?.sources ?? [volume]);
     return [
       ...this.unless(this.has('ServiceAccount', spec.serviceAccountName, namespace), `no ServiceAccount ${spec.serviceAccountName}`),
@@ -164,7 +164,7 @@ class References {
       // a named port only repeats a number of its rule
       .filter(({ port }) => typeof port === 'number');
     const known = [...CLUSTER_PORTS, ...(this.given.ports ?? []), ...this.pods.flatMap((pods) =>
-      containersOf(pods.spec).flatMap(({ ports = [] }: any) => ports.map(({ containerPort }: any) => containerPort)))];
+      containersOf(pods.spec).flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort)))];
     return [
       ...this.unless(isolated.length === 1, 'doesn\'t select exactly one workload'),
       ...[...paths(spec.ingress, 'from'), ...paths(spec.egress, 'to')].flatMap(({ port }) => this.unless(known.includes(port), `opens port ${port}, which no container has`)),

@@ -17,6 +17,7 @@ export * from './object-set';
 export * from './one-node';
 export * from './origin';
 export * from './parse-quantity';
+export * from './pod-spec';
 export * from './pod-template';
 export * from './references';
 export * from './reports';

@@ -2,7 +2,7 @@ import { Target, dependenciesOf, mapsIn } from './dependencies';
 import { KubeObject, isMap, typeOf } from './kube-object';
 import { generatedSecretNames } from './library-objects';
 import { ObjectSet, idFor, idOf, namespaceOf } from './object-set';
-import { containersOf, podTemplateOf } from './pod-template';
+import { containersOf, podSpecOf, podTemplateOf } from './pod-template';
 
 /** The route kinds of the Gateway API. */
 export const ROUTES = ['GRPCRoute', 'HTTPRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'];
@@ -50,7 +50,7 @@ function targetsOf(object: KubeObject): Target[] {
   return [
     ...type === 'StatefulSet' ? [{ type: 'Service', name: spec.serviceName }] : [],
     ...[spec.scaleTargetRef, object.roleRef].filter(isMap).map(({ kind = 'Deployment', name }) => ({ type: kind, name })),
-    ...podTemplateOf(object) ? targetsOfPod(podTemplateOf(object).spec) : [],
+    ...podTemplateOf(object) ? targetsOfPod(podSpecOf(object)) : [],
   ];
 }
 

@@ -32,7 +32,7 @@ export interface Endpoint {
 /** Returns one pod for each workload. */
 export function podsOf(manifests: readonly any[], defaultNamespace: string): Endpoint[] {
   return manifests.filter((manifest) => podTemplateOf(manifest) !== undefined).map((manifest) => {
-    const { metadata, spec } = podTemplateOf(manifest);
+    const { metadata, spec } = podTemplateOf(manifest)!;
     const namespace = manifest.metadata?.namespace ?? defaultNamespace;
     const sidecars = itemsOf(spec?.initContainers).filter(({ restartPolicy }) => restartPolicy === 'Always');
     const ports = [...portsOf(spec?.containers), ...portsOf(sidecars).map((port) => ({ ...port, isOfSidecar: true }))];

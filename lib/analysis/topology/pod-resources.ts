@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, displayName, idFor, mapsIn, namespaceOf, parseQuantity, podTemplateOf,
+  KubeObject, ObjectSet, displayName, idFor, mapsIn, namespaceOf, parseQuantity, podSpecOf,
 } from '../objects';
 import { TopologyError } from './wording';
 
@@ -26,7 +26,7 @@ export function quantityIn(object: KubeObject, value: unknown): number | undefin
 
 /** @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers */
 export function podResources(object: KubeObject, objects: ObjectSet): PodResources {
-  const pod = podTemplateOf(object).spec;
+  const pod = podSpecOf(object);
   const overhead = pod.overhead ?? objects.get(idFor('RuntimeClass', '', pod.runtimeClassName))?.overhead?.podFixed;
   const range = objects.ofType('LimitRange').filter((one) => namespaceOf(one) === namespaceOf(object))
     .flatMap(({ spec }) => mapsIn(spec.limits)).find(({ type }) => type === 'Container') ?? {};

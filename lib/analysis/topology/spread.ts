@@ -21,7 +21,7 @@ export interface Spread {
 
 /** Reads the rules that select the workload's own pods. */
 export function spreadOf(object: KubeObject, domain: Domain): Spread {
-  const { metadata, spec: pod } = podTemplateOf(object);
+  const { metadata, spec: pod } = podTemplateOf(object)!;
   const applies = (rule: any): boolean => TOPOLOGY_KEYS[domain].includes(rule?.topologyKey) && Boolean(rule.labelSelector)
     && meets(metadata?.labels ?? {}, requirementsOf(rule.labelSelector))
     && (itemsOf(rule.namespaces).length === 0 || rule.namespaces.includes(namespaceOf(object)));

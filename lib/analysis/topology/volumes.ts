@@ -1,4 +1,4 @@
-import { KubeObject, ObjectSet, expansionOf, idFor, idOf, mapsIn, namespaceOf, podTemplateOf } from '../objects';
+import { KubeObject, ObjectSet, expansionOf, idFor, idOf, mapsIn, namespaceOf, podSpecOf } from '../objects';
 import { itemsOf } from '../reachability';
 import { membersOf } from '../updates';
 import { quantityIn } from './pod-resources';
@@ -54,7 +54,7 @@ function withMembers(template: Claim, owner: KubeObject, objects: ObjectSet, rep
 export function volumesOf(object: KubeObject, objects: ObjectSet, replicas: number): WorkloadVolumes {
   const namespace = namespaceOf(object);
   const perPod = mapsIn(object.spec.volumeClaimTemplates).map((template) => withMembers(claimOf(object, template), object, objects, replicas));
-  const volumes = mapsIn(podTemplateOf(object).spec.volumes).filter(({ name }) => !perPod.some((claim) => claim.name === name));
+  const volumes = mapsIn(podSpecOf(object).volumes).filter(({ name }) => !perPod.some((claim) => claim.name === name));
   const kind = 'PersistentVolumeClaim';
   return {
     perPod,

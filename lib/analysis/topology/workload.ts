@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, displayName, idOf, isController, isOfMembers, mapsIn, namespaceOf, podTemplateOf,
+  KubeObject, ObjectSet, displayName, idOf, isController, isOfMembers, mapsIn, namespaceOf, podSpecOf,
 } from '../objects';
 import { productOf, settingsOf } from '../updates';
 import { PodResources, podResources } from './pod-resources';
@@ -37,12 +37,12 @@ const KEDA_MAX_REPLICAS = 100;
 /** `pods`: its running pods, if the objects are from a cluster. */
 export function workloadOf(object: KubeObject, objects: ObjectSet, pods: KubeObject[] = []): Workload {
   const { name, generateName, labels } = object.metadata;
-  const isJob = ['Job', 'CronJob'].includes(object.kind) || ['Never', 'OnFailure'].includes(podTemplateOf(object).spec.restartPolicy);
+  const isJob = ['Job', 'CronJob'].includes(object.kind) || ['Never', 'OnFailure'].includes(podSpecOf(object).restartPolicy);
   const scale = isJob ? jobScale(object) : scaleOf(object, objects);
   const volumes = volumesOf(object, objects, scale.replicas);
   // Jobs and controllers use the image of a server for its client programs. Later containers are sidecars, such as a local cache
   const isEngine = isOfMembers(object);
-  const image = isEngine ? labels!['app.kubernetes.io/name'] : mapsIn(podTemplateOf(object).spec.containers)[0]?.image;
+  const image = isEngine ? labels!['app.kubernetes.io/name'] : mapsIn(podSpecOf(object).containers)[0]?.image;
   const product = isJob || object.kind === 'DaemonSet' || isController(object) ? undefined : productOf(image);
   const hasData = product !== undefined || volumes.perPod.length > 0;
   return {

@@ -63,13 +63,13 @@ export const folderOf = (path: unknown): string => String(path ?? '').replace(/\
 /** Returns the mounts of persistent volumes in the containers and sidecars of a workload. */
 export function dataMounts(workload: KubeObject): DataMount[] {
   const pod = podTemplateOf(workload)?.spec;
-  const sources = new Map<string, string>([
-    ...(pod?.volumes ?? []).map(({ name, persistentVolumeClaim: claim, ...volume }: any) =>
-      [name, claim ? `claim ${claim.claimName}` : inlineSource(volume, workload)]),
-    ...claimTemplatesOf(workload).map(({ metadata: { name } }) => [name, `claim template ${name}`]),
+  const sources = new Map([
+    ...(pod?.volumes ?? []).map(({ name, persistentVolumeClaim: claim, ...volume }) =>
+      [name, claim ? `claim ${claim.claimName}` : inlineSource(volume, workload)] as const),
+    ...claimTemplatesOf(workload).map(({ metadata: { name } }) => [name, `claim template ${name}`] as const),
   ]);
   const containers = containersOf(pod).filter(({ name }) => name !== USAGE_SIDECAR || !componentOf(workload));
-  return containers.filter((container) => container.restartPolicy === 'Always' || pod.containers?.includes(container)).flatMap((container) =>
-    (container.volumeMounts ?? []).filter(({ name }: any) => sources.get(name)).map(({ name, mountPath, subPathExpr, subPath = subPathExpr }: any) =>
+  return containers.filter((container) => container.restartPolicy === 'Always' || pod!.containers?.includes(container)).flatMap((container) =>
+    (container.volumeMounts ?? []).filter(({ name }) => sources.get(name)).map(({ name, mountPath, subPathExpr, subPath = subPathExpr }) =>
       ({ container, source: `${subPath ? `folder ${subPath} of the ` : ''}${sources.get(name)}`, path: folderOf(mountPath) })));
 }

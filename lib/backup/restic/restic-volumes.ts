@@ -81,11 +81,11 @@ export class ResticVolumes extends Construct {
       props: {},
       afterPatches: () => {
         const manifest = structuredClone(this.cronJob.toJson());
-        const template = podTemplateOf(manifest);
+        const template = podTemplateOf(manifest)!;
         claims.forEach((claimName, i) => Object.assign(
-          template.spec.volumes.find((one: any) => one.name === `volume-${i}`).persistentVolumeClaim, { claimName }));
-        template.spec.containers.flatMap(({ env = [] }: any) => env).filter((one: any) => one.name === GROUP)
-          .forEach((variable: any) => variable.value = String(group));
+          template.spec.volumes!.find((one) => one.name === `volume-${i}`)!.persistentVolumeClaim!, { claimName }));
+        template.spec.containers.flatMap(({ env = [] }) => env).filter((one) => one.name === GROUP)
+          .forEach((variable) => variable.value = String(group));
         this.place(template, group);
         return { ...manifest, metadata: { ...manifest.metadata, name } };
       },

@@ -27,12 +27,12 @@ for folder in sys.argv[1:]:
 export function addRestoreGate(scope: Construct, manifest: any, claims: string[]): void {
   const pod = podTemplateOf(manifest)?.spec;
   const added = pod ? claims.flatMap((claim) => volumeOfClaim(manifest, pod, claim) ?? []) : [];
-  if (added.length === 0) {
+  if (!pod || added.length === 0) {
     return;
   }
   // a member may have a folder beside its own volumes
-  const earlier = pod.initContainers?.find(({ name }: any) => name === AWAIT_FILES);
-  const volumes: string[] = [...earlier?.volumeMounts.map(({ name }: any) => name) ?? [], ...added];
+  const earlier = pod.initContainers?.find(({ name }) => name === AWAIT_FILES);
+  const volumes: string[] = [...earlier?.volumeMounts!.map(({ name }) => name) ?? [], ...added];
   const volumeMounts = volumes.map((name, index) => ({ name, mountPath: `/volumes/${index}`, readOnly: true }));
   const { image } = mirrored(pythonOf(scope).image, Defaults.of(scope).each('registryMirrors'));
   const owners = [...ownersIn(pod, volumes), ...ownersIn(pod, volumes, true)];
@@ -44,7 +44,7 @@ export function addRestoreGate(scope: Construct, manifest: any, claims: string[]
     securityContext: owners.some(({ runAsUser }) => runAsUser === 0) ? FOR_ALL_FILES
       : { ...RESTRICTED, ...!pod.securityContext?.runAsNonRoot && owners[0] },
   };
-  pod.initContainers = [tidy(container), ...pod.initContainers?.filter((one: any) => one !== earlier) ?? []];
+  pod.initContainers = [tidy(container), ...pod.initContainers?.filter((one) => one !== earlier) ?? []];
   const annotations = addExemptions(manifest.metadata.annotations, digestExemptions(image));
   manifest.metadata = tidy({ ...manifest.metadata, annotations }, true);
 }

@@ -1,6 +1,6 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { FileOwner, asOwner, ownersIn, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
+import { FileOwner, asOwner, ownersIn, podSpecOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
 import { addExemptions, rejectNow, tidy } from '../../core';
 import { HOST, HostSpread, asBuiltExemptions, spreadExemptions, unlessEmpty, userExemptions } from '../../pod';
 
@@ -20,13 +20,13 @@ export class VolumeUsers {
 
   /** Changes the manifest of a CronJob. A restricted pod can't set owners, so it has to be the owner. */
   public adapt(manifest: any): void {
-    const [template, manifests] = [podTemplateOf(manifest), this.workloads().map((object) => object.toJson())];
+    const [template, manifests] = [podTemplateOf(manifest)!, this.workloads().map((object) => object.toJson())];
     const user = this.ownerOfFiles(manifests);
     if (user === undefined) {
       return;
     }
     const { owner, pod, pod: { nodeSelector, affinity } } = user;
-    const tolerations = [template.spec, ...manifests.map((one) => podTemplateOf(one).spec)]
+    const tolerations = [template.spec, ...manifests.map(podSpecOf)]
       .flatMap((spec) => spec.tolerations ?? []).map((one: object) => JSON.stringify(one));
     template.spec = tidy({
       ...asOwner(template.spec, owner, pod),
@@ -45,7 +45,7 @@ export class VolumeUsers {
 
   private ownerOfFiles(manifests: any[]): User | undefined {
     const usersIn = (readers: boolean): User[] => manifests.flatMap((manifest) => {
-      const pod = podTemplateOf(manifest).spec;
+      const pod = podSpecOf(manifest);
       const volumes = this.claims.flatMap((claim) => volumeOfClaim(manifest, pod, claim) ?? []);
       return ownersIn(pod, volumes, readers).map((owner) => ({ owner, pod, workload: manifest.metadata.name }));
     });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { KubeObject, backedUpSecrets, podTemplateOf } from '../../analysis/objects';
+import { KubeObject, backedUpSecrets, podSpecOf } from '../../analysis/objects';
 import { Lister, PodObjects, listingObjects } from './listing-pod';
 import { Location, STORE_VOLUME } from './location';
 
@@ -8,20 +8,20 @@ export const IDLE_SECONDS = 12 * 3600;
 
 /** Returns the program of a backup Job, without its data, its scratch volume, and CAs of members that may be gone. */
 export function programOf(cronJob: KubeObject): Pick<Lister, 'command' | 'resources' | 'mounts' | 'volumes'> {
-  const { containers: [{ command, args = [], resources, volumeMounts }], volumes: all } = podTemplateOf(cronJob).spec;
+  const { containers: [{ command = [], args = [], resources, volumeMounts = [] }], volumes: all = [] } = podSpecOf(cronJob);
   const isData = ({ ephemeral, persistentVolumeClaim, secret }: any): boolean => ephemeral ?? persistentVolumeClaim
     ?? (secret?.secretName.endsWith('-generated-ca') || backedUpSecrets(cronJob).includes(secret?.secretName));
-  const needed = all.filter((volume: any) => !isData(volume));
-  const mounts = volumeMounts.filter((mount: any) => needed.some(({ name }: any) => name === mount.name));
-  const volumes = all.filter(({ name }: any) => mounts.some((mount: any) => mount.name === name));
+  const needed = all.filter((volume) => !isData(volume));
+  const mounts = volumeMounts.filter((mount) => needed.some(({ name }) => name === mount.name));
+  const volumes = all.filter(({ name }) => mounts.some((mount) => mount.name === name));
   return { command: [...command, ...args], resources, mounts, volumes };
 }
 
 /** Returns the pod of a workload, and its container with the store. */
 export function hostIn(workload: KubeObject): Pick<Lister, 'pod' | 'host'> {
-  const { spec: pod } = podTemplateOf(workload);
-  const hasStore = ({ volumeMounts = [] }): boolean => volumeMounts.some(({ name }) => name === STORE_VOLUME);
-  return { pod, host: pod.containers.find(hasStore) };
+  const pod = podSpecOf(workload);
+  const host = pod.containers.find(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => name === STORE_VOLUME));
+  return { pod, host };
 }
 
 /** Returns an idle pod that reaches the repositories of restic, and the command that reads from them in it. */

@@ -38,7 +38,8 @@ const PASSWD = 'etc-passwd';
 export function listingObjects(
   location: Location, lister: Lister, name: string, seconds: number, args = ['list', ...location.prop === 'backup' ? [] : [location.prop]],
 ): PodObjects {
-  const { metadata, spec: { serviceAccountName, volumes: own } } = podTemplateOf(location.user);
+  const { metadata: { labels: original = {}, annotations } = {}, spec } = podTemplateOf(location.user)!;
+  const { serviceAccountName, volumes: own } = spec;
   const labels = { [RUN]: name };
   const named = (list: any[] | undefined, wanted: string) => (list ?? []).filter((item) => item.name === wanted);
   const others = (list: any[]) => list.filter((item) => ![STORE_VOLUME, PASSWD].includes(item.name));
@@ -57,8 +58,8 @@ export function listingObjects(
     apiVersion: 'v1',
     kind: 'Pod',
     // a store in the cluster admits the labels of backup Jobs, and no Service or StatefulSet selects them
-    metadata: { name, labels: { ...withoutFolders(metadata.labels), 'app.kubernetes.io/component': 'backup',
-      ...labels }, annotations: metadata.annotations },
+    metadata: { name, labels: { ...withoutFolders(original), 'app.kubernetes.io/component': 'backup',
+      ...labels }, annotations },
     spec: {
       ...Object.fromEntries(POD_FIELDS.map((field) => [field, lister.pod[field]])),
       affinity: lister.pod.affinity?.nodeAffinity && { nodeAffinity: lister.pod.affinity.nodeAffinity },
@@ -71,9 +72,9 @@ export function listingObjects(
   };
   const account = location.neighbours.find((object) => object.kind === 'ServiceAccount' && object.metadata.name === serviceAccountName);
   return {
-    account: account && { ...account, metadata: { name: serviceAccountName, labels, annotations: account.metadata.annotations } },
+    account: account && { ...account, metadata: { name: serviceAccountName!, labels, annotations: account.metadata.annotations } },
     pod,
-    parts: [...copyPolicies(location.neighbours, metadata.labels, name), ...configMaps],
+    parts: [...copyPolicies(location.neighbours, original, name), ...configMaps],
   };
 }
 

@@ -1,4 +1,4 @@
-import { KubeObject, claimsOf, componentOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
+import { KubeObject, claimsOf, componentOf, podSpecOf, podTemplateOf, volumeOfClaim } from '../../analysis/objects';
 import { hasEnded } from '../progress/diagnosis';
 import type { Session } from '../cluster';
 import type { Server } from '../databases';
@@ -33,7 +33,7 @@ export async function claimInstead(error: Error, name: string | undefined, sessi
     throw error;
   }
   const users = objects.filter((one) => one.kind !== 'Pod' && APPS.includes(componentOf(one)!) && podTemplateOf(one)
-    && volumeOfClaim(one, podTemplateOf(one).spec, name) !== undefined);
+    && volumeOfClaim(one, podSpecOf(one), name) !== undefined);
   if (users.length === 0) {
     throw new InputError(`no app or job mounts the claim ${name}, so the owner of its files is unknown: `
       + 'deploy one that does. For a database, give its name instead');

@@ -60,7 +60,7 @@ export function volumePod(claim: Claim, writes: boolean, givenImage?: string): P
 
 function ownerOf({ name, users }: Claim): { owner: ReturnType<typeof ownersIn>[0]; template: any } {
   const owners = (readers: boolean) => users.flatMap((user: KubeObject) => {
-    const template = podTemplateOf(user);
+    const template = podTemplateOf(user)!;
     return ownersIn(template.spec, [volumeOfClaim(user, template.spec, name)!], readers)
       .map((owner) => ({ owner, template }));
   });

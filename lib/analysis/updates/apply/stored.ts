@@ -1,4 +1,4 @@
-import { KubeObject, isMap, podTemplateOf, typeOf } from '../../objects';
+import { KubeObject, isMap, podSpecOf, podTemplateOf, typeOf } from '../../objects';
 import { LAST_APPLIED } from './last-applied';
 import { fill, fillPod } from './pod-defaults';
 
@@ -59,7 +59,7 @@ export function stored({ status: _, ...object }: KubeObject): KubeObject {
   const result = { metadata: {}, spec: {}, ...compact({ ...object, metadata }, '') };
   DEFAULTS.get(typeOf(result))?.(result);
   if (podTemplateOf(result)) {
-    fillPod(podTemplateOf(result).spec);
+    fillPod(podSpecOf(result));
   }
   return result;
 }

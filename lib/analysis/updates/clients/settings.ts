@@ -1,9 +1,9 @@
-import { KubeObject, ObjectSet, containersOf, mapsIn, podTemplateOf, referencesIn } from '../../objects';
+import { KubeObject, ObjectSet, containersOf, mapsIn, podSpecOf, referencesIn } from '../../objects';
 import { itemsOf } from '../../reachability';
 
 /** Returns the command lines of a workload, and its variables and files as `name=content`. They may have secrets, so they are only searched. */
 export function settingsOf(object: KubeObject, objects: ObjectSet): string[] {
-  const own = containersOf(podTemplateOf(object).spec).flatMap(({ command, args, env }) => [
+  const own = containersOf(podSpecOf(object)).flatMap(({ command, args, env }) => [
     [...itemsOf(command), ...itemsOf(args)].join(' '),
     ...mapsIn(env).map(({ name, value = '' }) => `${name}=${value}`),
   ]);

@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, componentOf, idOf, isController, mapsIn, namespaceOf, podTemplateOf, targetsOfPod,
+  KubeObject, ObjectSet, componentOf, idOf, isController, mapsIn, namespaceOf, podSpecOf, podTemplateOf, targetsOfPod,
 } from '../../objects';
 import { Finding, finding, listed } from '../finding';
 import type { Update } from '../update';
@@ -56,7 +56,7 @@ function declaredIn(objects: ObjectSet): Declared[] {
 }
 
 function usedBy(workload: KubeObject, databases: Declared[]): Declared[] {
-  const targets = targetsOfPod(podTemplateOf(workload).spec).filter(({ type }) => type === 'Secret');
+  const targets = targetsOfPod(podSpecOf(workload)).filter(({ type }) => type === 'Secret');
   return databases.filter(({ members, secrets }) =>
     namespaceOf(members) === namespaceOf(workload) && targets.some(({ name }) => secrets.includes(name)));
 }

@@ -1,4 +1,4 @@
-import { KubeObject, idOf, isController, isOfMembers, mapsIn, podTemplateOf } from '../../objects';
+import { KubeObject, idOf, isController, isOfMembers, mapsIn, podSpecOf } from '../../objects';
 import { claimTemplatesOf, folderOf } from '../claims';
 import { Finding, finding } from '../finding';
 import { storeNameOf, versionOf } from '../products';
@@ -24,7 +24,7 @@ export function* ephemeralData(findings: Finding[], update: Update): Iterable<Fi
   for (const workload of update.before.workloads.filter((one) => stopped.has(idOf(one)) && !/Job|DaemonSet/.test(one.kind))) {
     // a new member of this library copies the data from the others
     const isReplicated = isOfMembers(workload) && workload.spec.replicas > 1;
-    for (const container of isController(workload) || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
+    for (const container of isController(workload) || isReplicated ? [] : mapsIn(podSpecOf(workload).containers)) {
       const [product, commandLine] = [storeNameOf(container.image), [container.command, container.args].flat().join(' ')];
       const isServer = product && (SERVER_COMMAND.test(commandLine) || !CLIENT_COMMAND.test(commandLine)) && !/--sentinel/.test(commandLine);
       const lack = isServer && missingVolume(workload, container, commandLine);
@@ -37,7 +37,7 @@ export function* ephemeralData(findings: Finding[], update: Update): Iterable<Fi
 }
 
 function missingVolume(workload: KubeObject, container: any, commandLine: string): string | undefined {
-  const { containers, volumes } = podTemplateOf(workload).spec;
+  const { containers, volumes } = podSpecOf(workload);
   // in a Pod, only the container restarts
   const temporary = [...WITHOUT_DATA, ...workload.kind === 'Pod' ? [] : WITH_POD];
   const lasting = new Set([
@@ -48,7 +48,7 @@ function missingVolume(workload: KubeObject, container: any, commandLine: string
   const paths = pathsOf(container);
   if (paths.length === 0) {
     // a second container of the image is a helper of the first
-    return containers.some((other: any) => storeNameOf(other.image) === storeNameOf(container.image) && pathsOf(other).length > 0)
+    return containers.some((other) => storeNameOf(other.image) === storeNameOf(container.image) && pathsOf(other).length > 0)
       ? undefined : 'no persistent volume';
   }
   const folder = dataFolderOf(container, commandLine);

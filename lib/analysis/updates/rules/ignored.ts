@@ -14,7 +14,7 @@ export function* ignoredChanges({ type, before, after, applied, manifest }: Chan
   }
   const [old, pod, wanted] = [applied, after, manifest].map((object) => podTemplateOf(object)?.spec);
   if (old?.serviceAccountName && !wanted?.serviceAccountName && !wanted?.serviceAccount && (pod?.serviceAccountName ?? 'default') !== 'default') {
-    yield ignored(`serviceAccountName leaves the manifest, but the pods keep ${pod.serviceAccountName}`, 'set serviceAccountName: default');
+    yield ignored(`serviceAccountName leaves the manifest, but the pods keep ${pod!.serviceAccountName}`, 'set serviceAccountName: default');
   }
   for (const { name, image, imagePullPolicy } of containersOf(wanted)) {
     const [previous, next] = [old, pod].map((spec) => containersOf(spec).find((container) => container.name === name));

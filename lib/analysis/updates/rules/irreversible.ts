@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, differences, followsRollout, idFor, idOf, isOfMembers, mapsIn, namespaceOf, podTemplateOf,
+  KubeObject, ObjectSet, differences, followsRollout, idFor, idOf, isOfMembers, mapsIn, namespaceOf, podSpecOf,
   targetsOfPod,
 } from '../../objects';
 import { Finding, finding, listed } from '../finding';
@@ -49,7 +49,7 @@ function* finalSteps(old: any, next: any): Iterable<string> {
 export function controllerConfigOf(members: KubeObject, objects: ObjectSet): any {
   const find = (type: string, name: string): KubeObject | undefined => objects.get(idFor(type, namespaceOf(members), name));
   try {
-    const targets = targetsOfPod(podTemplateOf(find('Deployment', `${members.metadata.name}-controller`)!).spec);
+    const targets = targetsOfPod(podSpecOf(find('Deployment', `${members.metadata.name}-controller`)!));
     return JSON.parse(targets.map(({ type, name }) => find(type, name)?.data?.['want.json']).find(Boolean));
   } catch {
     return undefined;

@@ -26,7 +26,7 @@ export function* openGates(update: Update): Iterable<Finding> {
 /** Returns the names of the Jobs that the pods of a workload wait for. */
 function gatesOf(workload: KubeObject): string[] {
   const variables = containersOf(podTemplateOf(workload)?.spec).flatMap(({ env = [] }) => env);
-  return [...new Set<string>(variables.filter(isGate).map(({ valueFrom }) => valueFrom.configMapKeyRef.key))];
+  return [...new Set<string>(variables.filter(isGate).map(({ valueFrom }) => valueFrom!.configMapKeyRef.key))];
 }
 
 function valuesOf(job: KubeObject, field: string): unknown[] {

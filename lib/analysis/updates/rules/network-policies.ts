@@ -73,7 +73,7 @@ function withoutApiServer(flows: InterruptedFlow[]): InterruptedFlow[] {
 /** Stands in for the pods of policies that select no workload of the manifests, such as the pods of an operator. */
 function podsOutside({ before, changes }: Update): Endpoint[] {
   const hasPods = (policy: KubeObject) => before.workloads.some((workload) =>
-    namespaceOf(workload) === namespaceOf(policy) && selects(policy.spec.podSelector, podTemplateOf(workload).metadata?.labels));
+    namespaceOf(workload) === namespaceOf(policy) && selects(policy.spec.podSelector, podTemplateOf(workload)!.metadata?.labels));
   const policies = changes.filter(({ type, fields }) => type === 'NetworkPolicy' && fields.length > 0).map((change) => change.before);
   return policies.filter((policy) => !hasPods(policy)).map((manifest) => {
     const labels = exampleLabels(requirementsOf(manifest.spec.podSelector));

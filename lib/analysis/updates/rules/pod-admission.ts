@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, containersOf, idFor, idOf, mapsIn, namespaceOf, parseQuantity, podTemplateOf,
+  KubeObject, ObjectSet, containersOf, idFor, idOf, mapsIn, namespaceOf, parseQuantity, podSpecOf, podTemplateOf,
 } from '../../objects';
 import { Finding, finding } from '../finding';
 import type { Update } from '../update';
@@ -21,7 +21,7 @@ export function rejectedPods({ before, after }: Update): Finding[] {
 }
 
 function obstaclesOf(workload: KubeObject, objects: ObjectSet): Obstacle[] {
-  const { spec: pod } = podTemplateOf(workload);
+  const pod = podSpecOf(workload);
   const namespace = namespaceOf(workload);
   const specsOf = (type: string): any[] => objects.ofType(type).filter((one) => namespaceOf(one) === namespace).map(({ spec }) => spec);
   const ranges = specsOf('LimitRange').flatMap(({ limits }) => mapsIn(limits)).filter(({ type }) => type === 'Container');

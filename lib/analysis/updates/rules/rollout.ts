@@ -1,5 +1,5 @@
 import {
-  claimsOf, containersOf, differences, followsPodsOf, hasController, idFor, isController, namespaceOf, podTemplateOf,
+  claimsOf, containersOf, differences, followsPodsOf, hasController, idFor, isController, namespaceOf, podSpecOf, podTemplateOf,
   templateChanges, withoutHookPrograms,
 } from '../../objects';
 import { growth, membersOf } from '../claims';
@@ -74,7 +74,7 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
     yield finding('pods-stopped', after, 'its only pod stops before the new pod starts', { solution: 'apply in a maintenance window' });
   }
   const [probed, isProbed] = [before, after].map((workload) =>
-    containersOf(podTemplateOf(workload).spec).some(({ readinessProbe }) => readinessProbe));
+    containersOf(podSpecOf(workload)).some(({ readinessProbe }) => readinessProbe));
   if (probed && !isProbed) {
     yield finding('readiness-removed', after, 'without a readiness probe, the rollout continues before new pods can serve', { solution: 'keep the readinessProbe' });
   }

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, differs, displayName, mapsIn, podTemplateOf } from '../../objects';
+import { KubeObject, containersOf, differs, displayName, mapsIn, podSpecOf } from '../../objects';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
 import type { Change, Update } from '../update';
 
@@ -86,7 +86,7 @@ function* endpoints({ before, after }: Change, update: Update): Iterable<Finding
   }
 }
 
-const portsOf = (workload: KubeObject) => containersOf(podTemplateOf(workload).spec).flatMap((container) => container.ports ?? []);
+const portsOf = (workload: KubeObject) => containersOf(podSpecOf(workload)).flatMap((container) => container.ports ?? []);
 
 function declares(workload: KubeObject, { targetPort, protocol }: any): boolean {
   return portsOf(workload).some((port) => port.protocol === protocol && [port.name, port.containerPort].includes(targetPort));

@@ -1,4 +1,4 @@
-import { KubeObject, hasController, idOf, mapsIn, namespaceOf, podTemplateOf, typeOf } from '../../objects';
+import { KubeObject, hasController, idOf, mapsIn, namespaceOf, podSpecOf, typeOf } from '../../objects';
 import { claimNames } from '../claims';
 import { Finding, finding, listed } from '../finding';
 import type { Update } from '../update';
@@ -41,6 +41,6 @@ function releasedClaims(before: KubeObject, findings: Finding[], update: Update)
 }
 
 function claimsOf(workload: KubeObject): string[] {
-  const volumes = workload.spec.replicas === 0 ? [] : mapsIn(podTemplateOf(workload).spec.volumes);
+  const volumes = workload.spec.replicas === 0 ? [] : mapsIn(podSpecOf(workload).volumes);
   return [...claimNames(workload), ...volumes.flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? [])];
 }

@@ -1,5 +1,5 @@
 import {
-  WHEN_SCALED, containersOf, differs, hasController, idFor, podTemplateOf, rejectedFields, valueAt,
+  WHEN_SCALED, containersOf, differs, hasController, idFor, podSpecOf, podTemplateOf, rejectedFields, valueAt,
 } from '../../objects';
 import { claimNames, claimPairs, claimTemplatesOf, dataMounts, folderOf, growth, retainVolumes, sizeOf } from '../claims';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
@@ -83,7 +83,7 @@ export function* mounts({ before, after }: Pick<Change, 'before' | 'after'>): It
     const successor = next.find((mount) => mount.path === path && mount.container.name === container.name);
     // a sidecar that keeps the volume is of no use to the server
     const containers = containersOf(podTemplateOf(after)?.spec);
-    const isServer = container === (old.find((mount) => productOf(mount.container.image))?.container ?? podTemplateOf(before).spec.containers?.[0])
+    const isServer = container === (old.find((mount) => productOf(mount.container.image))?.container ?? podSpecOf(before).containers?.[0])
       && containers.some(({ name }) => name === container.name);
     const remaining = next.filter((mount) => isOf(source, mount.source) && (!isServer || mount.container.name === container.name));
     if (successor ? successor.source !== source : remaining.length === 0) {

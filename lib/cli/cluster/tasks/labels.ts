@@ -10,7 +10,7 @@ const OF_CONTROLLERS = /^(pod-template-hash|controller-uid|job-name|batch\.kuber
 
 /** Returns the labels of a workload's pods, without those of its controller. */
 export function labelsOfPods(workload: KubeObject): LabelSet {
-  return without(podTemplateOf(workload).metadata?.labels ?? {}, (key) => OF_CONTROLLERS.test(key));
+  return without(podTemplateOf(workload)!.metadata?.labels ?? {}, (key) => OF_CONTROLLERS.test(key));
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import {
-  AWAIT_SERVERS, ObjectSet, claimsOf, containersOf, followsPodsOf, isGate, parseQuantity, podTemplateOf,
+  AWAIT_SERVERS, Container, ObjectSet, PodSpec, claimsOf, containersOf, followsPodsOf, isGate, parseQuantity,
+  podTemplateOf,
 } from '../../../analysis/objects';
 import { addedContainer, mainContainerOf } from '../../progress/diagnosis';
 import { InputError } from '../../terminal';
@@ -29,13 +30,13 @@ export interface Process {
 /** The parts of a pod template that come from the app. */
 export interface TaskPod {
   readonly annotations: { [name: string]: string };
-  readonly spec: k8s.PodSpec;
+  readonly spec: PodSpec;
 }
 
 /** Returns a pod that runs a command with the image, user, variables, files and ServiceAccount of an app. */
 export function podOfTask({ version }: Source, process: Process): TaskPod {
-  const { metadata, spec } = podTemplateOf(version);
-  const all: k8s.Container[] = containersOf(spec);
+  const { metadata, spec } = podTemplateOf(version)!;
+  const all = containersOf(spec);
   const main = all.find(({ name }) => name === mainContainerOf(version)!.name)!;
   const omitted = all.filter(isOnlyForApp);
   const initContainers = all.filter((one) => one !== main && !omitted.includes(one)).map((one) => ({
@@ -45,7 +46,7 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
   }));
   const container = containerOfTask(main, process);
   const mounted = [container, ...initContainers]
-    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
+    .flatMap(({ volumeMounts = [], volumeDevices = [] }: Container) => [...volumeMounts, ...volumeDevices])
     .map(({ name }) => name);
   const proxies = JSON.stringify(omitted.map(({ command }) => command));
   const annotations = Object.entries<string>(metadata?.annotations ?? {}).filter(([name]) => !SCRAPING.test(name));
@@ -57,7 +58,7 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
       ...spec,
       initContainers,
       containers: [container],
-      volumes: spec.volumes?.filter(({ name }: k8s.Volume) => mounted.includes(name)),
+      volumes: spec.volumes?.filter(({ name }) => mounted.includes(name)),
       hostAliases: spec.hostAliases?.filter(({ ip }: k8s.HostAlias) => !proxies.includes(`${ip}:`)),
       restartPolicy: 'Never',
       // process 1 would ignore Ctrl-C and SIGTERM, unless it handles them
@@ -74,7 +75,7 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
 }
 
 /** Rejects a pod with a volume that it would take from the app, or would wait for. */
-export function checkVolumes({ name, workload, version }: Source, pod: k8s.PodSpec, objects: ObjectSet): void {
+export function checkVolumes({ name, workload, version }: Source, pod: PodSpec, objects: ObjectSet): void {
   const { namespace } = workload.metadata;
   const unshared = (claim: string, reason: string): InputError => {
     const solution = workload.kind.endsWith('Job')
@@ -99,22 +100,22 @@ export function checkVolumes({ name, workload, version }: Source, pod: k8s.PodSp
 }
 
 /** The proxy cuts slow batches, and the tools of a migration would record the task as that migration. */
-function isOnlyForApp(container: k8s.Container): boolean {
+function isOnlyForApp(container: Container): boolean {
   return addedContainer(container)?.kind !== undefined || container.name === AWAIT_SERVERS;
 }
 
 /** Without the gates of migrations, a console also opens while a migration is failing. */
-function withoutService(container: k8s.Container): k8s.Container {
+function withoutService(container: Container): Container {
   const env = container.env?.filter((variable) => !isGate(variable));
   // a startup probe may name a port
   const ports = container.startupProbe && container.ports?.map((port) => ({ ...port, hostPort: undefined }));
   return { ...container, env, ports, readinessProbe: undefined, livenessProbe: undefined };
 }
 
-function containerOfTask(main: k8s.Container, { command, launcher = [], input, memory }: Process): k8s.Container {
+function containerOfTask(main: Container, { command, launcher = [], input, memory }: Process): Container {
   // Kubernetes would replace $(NAME)
   const words = [...launcher, ...command].map((word) => word.split('$').join('$$'));
-  const own = command.length === 0 ? main : {} as k8s.Container;
+  const own = command.length === 0 ? main : {} as Container;
   return {
     ...withoutService({ ...main, startupProbe: undefined }),
     command: words.length > 0 ? [...words, ...own.command ?? []] : own.command,

@@ -1,4 +1,4 @@
-import { KubeObject, ObjectSet, isOfMembers, podTemplateOf } from '../../../analysis/objects';
+import { KubeObject, ObjectSet, isOfMembers, podSpecOf } from '../../../analysis/objects';
 import { constructName, gatesOf, newestOf } from '../../progress/diagnosis';
 import { InputError } from '../../terminal';
 import { isProgram, workloadsCalled } from '../workloads';
@@ -47,6 +47,6 @@ function currentJob(jobs: KubeObject[], objects: ObjectSet): KubeObject {
   return jobs.find(({ metadata }) => awaited.includes(metadata.name)) ?? newestOf(jobs)!;
 }
 
-const gatesIn = (workload: KubeObject): string[] => gatesOf(podTemplateOf(workload).spec).map(({ key }) => key);
+const gatesIn = (workload: KubeObject): string[] => gatesOf(podSpecOf(workload)).map(({ key }) => key);
 
 const revisionOf = ({ metadata }: KubeObject): number => Number(metadata.annotations?.[REVISION] ?? 0);

@@ -11,11 +11,11 @@ const LISTS = 'cdk8s-patterns/lists-backups';
  * and the Job of an earlier release would ignore the argument, and take a backup.
  */
 export async function listerOf({ name, user, cronJob, neighbours }: Location): Promise<Lister> {
-  const [{ metadata }, { pod, host }] = [podTemplateOf(cronJob ?? user), hostIn(cronJob ?? user)];
+  const [{ metadata }, { pod, host }] = [podTemplateOf(cronJob ?? user)!, hostIn(cronJob ?? user)];
   if (cronJob?.metadata.annotations?.[LISTS]) {
     return { pod, host, ...programOf(cronJob), objects: neighbours };
   }
-  const product = metadata.labels['app.kubernetes.io/name'];
+  const product = metadata!.labels!['app.kubernetes.io/name'];
   if (!PRODUCTS.some((known) => known.name === product)) {
     throw new InputError(`the engine of ${name}, ${product}, has no backup Job with listing: use the tools of the store`);
   }

@@ -40,7 +40,7 @@ export function lastJob(workloads: KubeObject[]): KubeObject | undefined {
 export function sourcesOf(pod: KubeObject, now: number): LogSource[] {
   const main = mainContainerOf(pod)!.name;
   return statusesOf(pod).flatMap(({ name, state, lastState, ready, restartCount }) => {
-    const container = containersOf(pod.spec).find((one) => one.name === name);
+    const container = containersOf(pod.spec).find((one) => one.name === name)!;
     const isLasting = pod.spec.containers.includes(container) || container.restartPolicy === 'Always';
     // while a container waits for its restart, kubectl returns the run that has ended
     const ended = state.terminated ?? (state.waiting && lastState?.terminated);

@@ -1,6 +1,6 @@
 import { allPods, declaredSecrets, secretUses, stalePods } from '../../releases/rules';
 import {
-  KubeObject, ObjectSet, backedUpSecrets, containersOf, idOf, mapsIn, podTemplateOf, targetsOfPod,
+  KubeObject, ObjectSet, backedUpSecrets, containersOf, idOf, mapsIn, podSpecOf, targetsOfPod,
 } from '../../../analysis/objects';
 import { constructName } from '../../progress/diagnosis';
 
@@ -39,14 +39,14 @@ export class Readers {
     const gets = ({ env, envFrom }: any): boolean =>
       mapsIn(envFrom).some(({ secretRef }) => secretRef?.name === this.name) || mapsIn(env)
         .some(({ valueFrom }) => valueFrom?.secretKeyRef?.name === this.name && valueFrom.secretKeyRef.key === key);
-    return this.live.ofType(...WORKLOADS).some((one) => containersOf(podTemplateOf(one).spec).some(gets));
+    return this.live.ofType(...WORKLOADS).some((one) => containersOf(podSpecOf(one)).some(gets));
   }
 
   /** Returns the names of the constructs whose backups are encrypted with a key. */
   public encryptingWith(key: string): string[] {
     const isPassphrase = ({ secret }: any): boolean => secret?.name === this.name
       && mapsIn(secret.items).some((item) => item.key === key && /(^|\/)passphrase$/.test(item.path));
-    return [...new Set(this.live.ofType('CronJob').filter((job) => mapsIn(podTemplateOf(job).spec.volumes)
+    return [...new Set(this.live.ofType('CronJob').filter((job) => mapsIn(podSpecOf(job).volumes)
       .some(({ projected }) => mapsIn(projected?.sources).some(isPassphrase))).map(constructName))];
   }
 
@@ -68,7 +68,7 @@ export class Readers {
   }
 
   private overridingContainers(workload: KubeObject, key: string): unknown[] {
-    return containersOf(podTemplateOf(workload).spec).filter(({ env, envFrom }: any) =>
+    return containersOf(podSpecOf(workload)).filter(({ env, envFrom }) =>
       mapsIn(envFrom).some(({ secretRef, prefix }) => secretRef?.name === this.name && !prefix)
       && mapsIn(env).some(({ name, valueFrom }) => name === key && valueFrom?.secretKeyRef?.name !== this.name));
   }
@@ -79,6 +79,6 @@ export class Readers {
 
   private targetsOf(workload: KubeObject): ReturnType<typeof targetsOfPod> {
     return backedUpSecrets(workload).includes(this.name) ? []
-      : targetsOfPod(podTemplateOf(workload).spec).filter(({ type, name }) => type === 'Secret' && name === this.name);
+      : targetsOfPod(podSpecOf(workload)).filter(({ type, name }) => type === 'Secret' && name === this.name);
   }
 }

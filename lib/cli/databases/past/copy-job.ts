@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { EnvVar, KubeObject, podSpecOf, podTemplateOf } from '../../../analysis/objects';
 import { COPY_OF, COPY_TIME, TASK_LABEL } from '../../progress/diagnosis';
 import { entryPoints, withImports } from '../../../pod/config';
 import { jobOfTask } from '../../cluster';
@@ -23,7 +23,7 @@ export interface CopyProps {
 }
 
 /** What a container needs so that the client of `shell` works as in a member. */
-function clientSettings({ engine, time }: CopyProps): { env: object[]; folders: string[] } {
+function clientSettings({ engine, time }: CopyProps): { env: EnvVar[]; folders: string[] } {
   return engine === 'mysql'
     ? { env: [{ name: 'MYSQL_PS1', value: `\\d at ${time}> ` }], folders: ['/run/mysqld'] }
     : { env: [{ name: 'PGHOST', value: '/tmp' }, { name: 'PSQLRC', value: '/tmp/psqlrc' }], folders: [] };
@@ -31,7 +31,7 @@ function clientSettings({ engine, time }: CopyProps): { env: object[]; folders: 
 
 /** Whether a CronJob is a drill that restores from a store. One of volume snapshots has another program. */
 export function restoresFromStore(drill: KubeObject): boolean {
-  return podTemplateOf(drill).spec.containers[0].command?.includes(DRILL) === true;
+  return podSpecOf(drill).containers[0].command?.includes(DRILL) === true;
 }
 
 /**
@@ -40,7 +40,7 @@ export function restoresFromStore(drill: KubeObject): boolean {
  */
 export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObject; programs: KubeObject } {
   const { namespace } = drill.metadata;
-  const { metadata, spec } = podTemplateOf(drill);
+  const { metadata = {}, spec } = podTemplateOf(drill)!;
   const [original] = spec.containers;
   const name = `copy-${props.name.slice(0, 40)}-${randomBytes(3).toString('hex')}`;
   const { env, folders } = clientSettings(props);
@@ -49,15 +49,15 @@ export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObj
     ...original,
     name: props.engine,
     command: [
-      ...original.command.map((word: string) => word === DRILL ? DRILL.replace('drill', 'past') : word),
+      ...original.command!.map((word) => word === DRILL ? DRILL.replace('drill', 'past') : word),
       ...props.engine === 'mysql' ? [props.timeZone] : [],
       props.time,
     ],
-    env: [...(original.env ?? []).filter((variable: any) => !isPassword(variable)), ...env],
-    volumeMounts: [...original.volumeMounts, ...folders.map((mountPath) => ({ name: 'socket', mountPath }))],
+    env: [...(original.env ?? []).filter((variable) => !isPassword(variable)), ...env],
+    volumeMounts: [...original.volumeMounts!, ...folders.map((mountPath) => ({ name: 'socket', mountPath }))],
   };
   const volumes = [
-    ...spec.volumes.filter((volume: any) => volume.name !== 'programs'),
+    ...spec.volumes!.filter((volume) => volume.name !== 'programs'),
     { name: 'programs', configMap: { name } },
     ...folders.map(() => ({ name: 'socket', emptyDir: { sizeLimit: '1Mi' } })),
   ];

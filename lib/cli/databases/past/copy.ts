@@ -1,7 +1,7 @@
 import { createInterface } from 'readline';
 import { Readable } from 'stream';
-import { KubeObject, ObjectSet, idFor, podTemplateOf } from '../../../analysis/objects';
-import { COPY_OF, COPY_TIME, TASK_LABEL, statusesOf } from '../../progress/diagnosis';
+import { KubeObject, ObjectSet, idFor, podSpecOf } from '../../../analysis/objects';
+import { COPY_OF, COPY_TIME, TASK_LABEL, mainContainerOf, statusesOf } from '../../progress/diagnosis';
 import { RequestError, Session, Task, kubectlFor } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError, Terminal } from '../../terminal';
@@ -97,10 +97,11 @@ export class Copy {
   }
 
   /** The log ends with its container or its connection. A pod that hasn't started has none. */
-  private async* logOf({ metadata, spec }: KubeObject, signal: AbortSignal): AsyncIterable<Buffer> {
+  private async* logOf(pod: KubeObject, signal: AbortSignal): AsyncIterable<Buffer> {
     const { cluster, namespace } = this.session;
     try {
-      yield* cluster.logStream(namespace, metadata.name, { container: spec.containers[0].name, follow: true }, signal);
+      const options = { container: mainContainerOf(pod)!.name, follow: true };
+      yield* cluster.logStream(namespace, pod.metadata.name, options, signal);
     } catch (error) {
       if (!(error instanceof RequestError)) {
         throw error;
@@ -116,7 +117,7 @@ function causeOf(pod: KubeObject | undefined): string | undefined {
 
 function timeZoneOf(members: KubeObject, objects: ObjectSet): string {
   const { namespace } = members.metadata;
-  const sources: any[] = podTemplateOf(members).spec.volumes.flatMap((one: any) => one.projected?.sources ?? one);
+  const sources = podSpecOf(members).volumes!.flatMap((one) => one.projected?.sources ?? one);
   const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', namespace!, configMap?.name)));
   const settings = files.map((file) => file?.data?.['my.cnf'] ?? '').join('\n');
   return /^default[-_]time[-_]zone *= *["']?([^"'\n]+)/m.exec(settings)?.[1] ?? 'SYSTEM';

@@ -1,5 +1,5 @@
 import {
-  KubeObject, componentOf, followsRollout, isController, isOfMembers, namespaceOf, podTemplateOf, selects, typeOf,
+  KubeObject, componentOf, followsRollout, isController, isOfMembers, namespaceOf, podSpecOf, podTemplateOf, selects, typeOf,
 } from '../../../analysis/objects';
 import { NAMESPACE_NAME } from '../../../analysis/reachability';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
@@ -58,7 +58,7 @@ export function leadsTo(view: ClusterView, start: KubeObject, goal: KubeObject):
 
 /** Returns the NetworkPolicies of a workload's pods. */
 export function policiesOf(view: ClusterView, workload: KubeObject): KubeObject[] {
-  const { labels } = podTemplateOf(workload).metadata ?? {};
+  const { labels } = podTemplateOf(workload)!.metadata ?? {};
   return view.list('NetworkPolicy', workload).filter(({ spec }) => selects(spec.podSelector, labels));
 }
 
@@ -72,8 +72,11 @@ function peersOf(view: ClusterView, workload: KubeObject): { namespace: string; 
 
 /** Returns the servers that a workload's NetworkPolicy opens, or whose binding it mounts. A pooler stands for its database too. */
 export function serversOf(view: ClusterView, workload: KubeObject): KubeObject[] {
-  const bindings = (podTemplateOf(workload).spec.volumes ?? []).flatMap(({ name }: any) => /^binding-(.+)/.exec(name)?.[1] ?? []);
-  const peers = [...peersOf(view, workload), ...bindings.map((name: string) => ({ namespace: namespaceOf(workload), labels: { [INSTANCE]: name } }))];
+  const bindings = (podSpecOf(workload).volumes ?? []).flatMap(({ name }) => /^binding-(.+)/.exec(name)?.[1] ?? []);
+  const peers: ReturnType<typeof peersOf> = [
+    ...peersOf(view, workload),
+    ...bindings.map((name) => ({ namespace: namespaceOf(workload), labels: { [INSTANCE]: name } })),
+  ];
   return view.live.ofType('Deployment', 'StatefulSet', OPERATOR_CLUSTER).filter((server) => peers.some(({ namespace, labels }) =>
     namespace === namespaceOf(server) && server !== workload
     && (server.metadata.name === (labels[OPERATOR_LABEL] ?? labels[INSTANCE])

@@ -23,7 +23,7 @@ export function terminatingClaims(view: ClusterView, workload: KubeObject): Diag
   const claims = template ? view.list('PersistentVolumeClaim', workload) : [];
   const isHeld = (name: string): boolean => view.list('Pod', workload).some(({ metadata, spec }) =>
     !metadata.deletionTimestamp && spec.volumes?.some((volume: any) => volume.persistentVolumeClaim?.claimName === name)
-    && selects(workload.spec.selector ?? { matchLabels: template.metadata?.labels }, metadata.labels));
+    && selects(workload.spec.selector ?? { matchLabels: template!.metadata?.labels }, metadata.labels));
   return claims.filter(({ metadata, spec }) => metadata.deletionTimestamp && spec.volumeName && isHeld(metadata.name))
     .map(({ metadata: { name }, spec: { volumeName } }) => ({
       state: 'done',

@@ -52,7 +52,7 @@ export function isOfUser({ workload, container }: Place): boolean {
 
 /** Whether a container is the one that the construct's own props describe. That of a `Migration` can be an init container. */
 export function isMain({ workload, container }: Place): boolean {
-  const { metadata, spec } = podTemplateOf(workload);
+  const { metadata, spec } = podTemplateOf(workload)!;
   const main = metadata?.annotations?.['kubectl.kubernetes.io/default-container'] ?? spec.containers[0].name;
   return container === undefined || container.name === main;
 }

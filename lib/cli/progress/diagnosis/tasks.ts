@@ -29,13 +29,13 @@ export function runningTasks(live: KubeObject[]): RunningTask[] {
     && job.spec.parallelism > 0 && isRunningJob(job) && !job.metadata.deletionTimestamp);
   return jobs.map((job): RunningTask => {
     const [{ name }, startedAt] = [job.metadata, job.metadata.creationTimestamp!];
-    const { metadata, spec } = podTemplateOf(job);
+    const { metadata: { labels = {}, annotations = {} } = {}, spec } = podTemplateOf(job)!;
     const [{ command = [], tty }] = spec.containers;
     if (!isTask(job)) {
       return { name, kind: 'scheduled', subject: scheduleOf(job)!, startedAt };
     }
-    if (metadata.labels[COPY_OF] !== undefined) {
-      const subject = `${metadata.labels[COPY_OF]} at ${metadata.annotations[COPY_TIME]}`;
+    if (labels[COPY_OF] !== undefined) {
+      const subject = `${labels[COPY_OF]} at ${annotations[COPY_TIME]}`;
       return { name, kind: 'copy', subject, startedAt };
     }
     // a shell waits for the client, and then starts the command

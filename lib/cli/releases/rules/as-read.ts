@@ -1,4 +1,4 @@
-import { KubeObject, MERGE_KEYS, differences, isMap, podTemplateOf } from '../../../analysis/objects';
+import { KubeObject, MERGE_KEYS, differences, isMap, podSpecOf, podTemplateOf } from '../../../analysis/objects';
 import { lastApplied, stored } from '../../../analysis/updates';
 
 /**
@@ -7,10 +7,10 @@ import { lastApplied, stored } from '../../../analysis/updates';
  */
 export function asRead(live: KubeObject, next?: KubeObject): KubeObject {
   const last = lastApplied(live);
-  const manifest = JSON.parse(JSON.stringify(valueOf([stored(live), stored(last), last, next], podTemplateOf(live))));
+  const manifest = JSON.parse(JSON.stringify(valueOf([stored(live), stored(last), last, next], !!podTemplateOf(live))));
   if (next && podTemplateOf(next)?.spec.serviceAccountName) {
     // the API server would restore a removed name from its deprecated alias
-    podTemplateOf(manifest).spec.serviceAccountName ??= 'default';
+    podSpecOf(manifest).serviceAccountName ??= 'default';
   }
   const { name, namespace } = live.metadata;
   return { ...manifest, metadata: { ...manifest.metadata, name, namespace, resourceVersion: undefined } };

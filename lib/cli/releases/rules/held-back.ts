@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, followsRollout, idFor, idOf, namespaceOf, podTemplateOf,
+  KubeObject, ObjectSet, followsRollout, idFor, idOf, namespaceOf, podSpecOf, podTemplateOf,
 } from '../../../analysis/objects';
 import { Snapshot, conditionOf, constructName, gatesOf } from '../../progress/diagnosis';
 import { constructOf, isAutoscaler } from './order';
@@ -31,7 +31,7 @@ export function hasMadeWay(job: KubeObject, { live, unread }: Snapshot): boolean
  */
 export function heldBack(manifests: KubeObject[], isDone: (job: KubeObject) => boolean): HeldBack {
   const declared = new ObjectSet(manifests);
-  const awaitedBy = (workload: KubeObject): KubeObject[] => gatesOf(podTemplateOf(workload).spec)
+  const awaitedBy = (workload: KubeObject): KubeObject[] => gatesOf(podSpecOf(workload))
     .flatMap(({ key }) => declared.get(idFor('Job', namespaceOf(workload), key)) ?? []).filter((job) => !isDone(job));
   const gated = declared.workloads.filter((one) => one.spec.strategy?.type !== 'Recreate' && awaitedBy(one).length > 0);
   const followers = declared.ofType('Job').filter((job) => gated.some((app) => follows(job, app)));

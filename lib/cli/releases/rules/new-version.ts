@@ -1,7 +1,7 @@
 // How far the workloads of a failed deploy have got. A program may convert its volume or its schema when it starts.
 import { isDeepStrictEqual } from 'util';
 import {
-  KubeObject, componentOf, containersOf, displayName, idOf, namespaceOf, podTemplateOf,
+  KubeObject, componentOf, containersOf, displayName, idOf, namespaceOf, podSpecOf, podTemplateOf,
 } from '../../../analysis/objects';
 import { ClusterView, constructName, gatesOf, isApp, progressOf, statusesOf } from '../../progress/diagnosis';
 import { Update, dataMounts } from '../../../analysis/updates';
@@ -44,7 +44,7 @@ export function dataChanges(update: Update, now: Aftermath): { reasons: string[]
 
 /** An app leaves that to a `Migration` that runs before it. */
 function mayMigrate(workload: KubeObject): boolean {
-  return (isApp(workload) || !componentOf(workload)) && gatesOf(podTemplateOf(workload).spec).length === 0;
+  return (isApp(workload) || !componentOf(workload)) && gatesOf(podSpecOf(workload)).length === 0;
 }
 
 function isBlocked(workload: KubeObject, { constructs }: Aftermath): boolean {
@@ -58,7 +58,7 @@ function isRolling({ kind, spec }: KubeObject): boolean {
 }
 
 function claimsOf(workload: KubeObject): string[] {
-  return (podTemplateOf(workload)?.spec.volumes ?? []).flatMap((volume: any) => claimIn(workload, volume) ?? []);
+  return (podTemplateOf(workload)?.spec.volumes ?? []).flatMap((volume) => claimIn(workload, volume) ?? []);
 }
 
 function claimIn(workload: KubeObject, { persistentVolumeClaim: claim }: any): string | undefined {
@@ -71,8 +71,8 @@ function claimIn(workload: KubeObject, { persistentVolumeClaim: claim }: any): s
  */
 function onVolumes(workload: KubeObject, shared: Set<string>): { name: string; image: string }[] {
   const copy: KubeObject = JSON.parse(JSON.stringify(workload));
-  const pod = podTemplateOf(copy).spec;
-  const volumes = pod.volumes?.filter((volume: any) => !shared.has(claimIn(workload, volume)!));
+  const pod = podSpecOf(copy);
+  const volumes = pod.volumes?.filter((volume) => !shared.has(claimIn(workload, volume)!));
   Object.assign(pod, { containers: containersOf(pod), initContainers: [], volumes });
   return dataMounts(copy).map(({ container }) => container);
 }

@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, claimsOf, componentOf, idOf, isOfMembers, namespaceOf, podTemplateOf, typeOf,
+  KubeObject, ObjectSet, claimsOf, componentOf, idOf, isOfMembers, namespaceOf, podSpecOf, typeOf,
 } from '../../../analysis/objects';
 import { ClusterView, OPERATOR_CLUSTER, Status, constructName, isResticStatus, leadsTo } from '../../progress/diagnosis';
 import { ObjectChange, lastApplied } from '../../../analysis/updates';
@@ -23,7 +23,7 @@ export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers:
     leadsTo(view, (componentOf(app) === 'launcher' && view.find('CronJob', constructName(app), app)) || app, store);
   const folders = manifests.filter(isResticStatus);
   const needs = (app: KubeObject, server: KubeObject): boolean => folders.includes(server)
-    ? namespaceOf(app) === namespaceOf(server) && claimsOf(podTemplateOf(app).spec).includes(constructName(server))
+    ? namespaceOf(app) === namespaceOf(server) && claimsOf(podSpecOf(app)).includes(constructName(server))
     : connects(app, server);
   const needed = [...stores, ...folders].filter((server) => apps.some((app) => needs(app, server))).map(constructOf);
   const waiting = apps.filter((app) => [...stores, ...folders].some((server) => needs(app, server)));

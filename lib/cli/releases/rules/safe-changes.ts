@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, componentOf, differences, displayName, idFor, isOfMembers, namespaceOf, podTemplateOf,
+  KubeObject, ObjectSet, componentOf, differences, displayName, idFor, isOfMembers, namespaceOf, podSpecOf, podTemplateOf,
   targetsOfPod,
 } from '../../../analysis/objects';
 import { OPERATOR_CLUSTER, parsed } from '../../progress/diagnosis';
@@ -43,7 +43,7 @@ function changesBinding({ type, before, after, fields }: Change): boolean {
     return fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
   }
   const [old, next] = [before, after].map((object): string[] => (podTemplateOf(object)?.spec.volumes ?? [])
-    .map(({ name }: any) => name).filter((name: string) => name.startsWith('binding-')));
+    .map(({ name }) => name).filter((name: string) => name.startsWith('binding-')));
   return old.some((name) => !next.includes(name)) && next.some((name) => !old.includes(name));
 }
 
@@ -65,7 +65,7 @@ function unsafeSettings({ before, after }: Change, update: Update): string[] {
 }
 
 function filesOf(workload: KubeObject, objects: ObjectSet): object {
-  const names = new Set(targetsOfPod(podTemplateOf(workload).spec).filter(({ type }) => type === 'ConfigMap').map(({ name }) => name));
+  const names = new Set(targetsOfPod(podSpecOf(workload)).filter(({ type }) => type === 'ConfigMap').map(({ name }) => name));
   const files: { [file: string]: any } = {};
   for (const name of names) {
     for (const [file, text] of Object.entries<string>(objects.get(idFor('ConfigMap', namespaceOf(workload), name))?.data ?? {})) {

@@ -1,5 +1,5 @@
 import {
-  KubeObject, ObjectSet, idFor, idOf, namespaceOf, podTemplateOf, targetsOfPod,
+  KubeObject, ObjectSet, idFor, idOf, namespaceOf, podSpecOf, targetsOfPod,
 } from '../../../analysis/objects';
 import { ClusterView, isOfTeam, progressOf, statusesOf, timeOf } from '../../progress/diagnosis';
 import { changedAt } from './secret-changes';
@@ -33,7 +33,7 @@ export function secretUses(manifests: KubeObject[], live: ObjectSet, podsOf = ne
   const apps = declared.ofType(...LONG_RUNNING).filter(isOfTeam).flatMap((object) => live.get(idOf(object)) ?? []);
   return apps.flatMap((workload) => {
     const [pods, namespace] = [podsOf(view, workload), namespaceOf(workload)];
-    return targetsOfPod(podTemplateOf(workload).spec)
+    return targetsOfPod(podSpecOf(workload))
       .filter(({ type, name, read }) => type === 'Secret' && name !== undefined && read !== undefined)
       .filter(({ name }) => !declared.get(idFor('Secret', namespace, name)))
       .map(({ name, part, optional = false, read }) => ({

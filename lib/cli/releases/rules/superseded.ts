@@ -20,7 +20,7 @@ export function superseded(applied: KubeObject[], before: ObjectSet, now: Object
     const [old, wanted, actual] = [before.get(idOf(object)), object, now.get(idOf(object))]
       .map((version) => version && podTemplateOf(version));
     const hasOtherImage = containersOf(actual?.spec).some(({ name, image }) =>
-      containersOf(wanted.spec).some((container) => container.name === name && container.image !== image));
+      containersOf(wanted!.spec).some((container) => container.name === name && container.image !== image));
     const isUndone = actual && isDeepStrictEqual(actual, old) && !isDeepStrictEqual(wanted, old);
     return hasOtherImage || isUndone;
   });

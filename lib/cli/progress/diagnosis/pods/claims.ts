@@ -1,4 +1,4 @@
-import { KubeObject, componentOf, isOfMembers, parseQuantity } from '../../../../analysis/objects';
+import { Container, KubeObject, PodTemplate, PodVolume, VolumeMount, componentOf, isOfMembers, parseQuantity } from '../../../../analysis/objects';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { literal, propSolution, setProp, sizeCode } from '../solutions';
 import type { PodContext } from './pod-state';
@@ -86,8 +86,10 @@ function otherClass(context: PodContext, claim: KubeObject, volume: any): Soluti
 }
 
 /** Returns the solution that mounts another volume in place of one. */
-export function mounted({ workload, pod }: PodContext, volume: any, code: string, advice: string): Solution {
-  const mountIn = ({ volumeMounts }: any): any => volumeMounts?.find(({ name }: any) => name === volume.name);
+export function mounted(
+  { workload, pod }: { workload: KubeObject; pod: KubeObject | PodTemplate }, volume: PodVolume, code: string, advice: string,
+): Solution {
+  const mountIn = ({ volumeMounts }: Container): VolumeMount | undefined => volumeMounts?.find(({ name }) => name === volume.name);
   const container = [...pod.spec.containers, ...pod.spec.initContainers ?? []].find(mountIn);
-  return container ? setProp({ workload, container }, 'volumes', `{ ${literal(mountIn(container).mountPath)}: ${code} }`, advice) : { advice };
+  return container ? setProp({ workload, container }, 'volumes', `{ ${literal(mountIn(container)!.mountPath)}: ${code} }`, advice) : { advice };
 }

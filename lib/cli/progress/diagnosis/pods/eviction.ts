@@ -13,7 +13,7 @@ const GROWTH = 4;
 /** Diagnoses the latest eviction of a workload's pods for a limit of their own disk. The replacement may be ready meanwhile. */
 export function evictionProblem(view: ClusterView, workload: KubeObject, pods: KubeObject[]): Diagnosis | undefined {
   const [latest] = pods.flatMap((pod) => evictionsOf(view, workload, pod)).sort((a, b) => b.at - a.at);
-  const solution = latest && solutionFor(view, workload, latest.message);
+  const solution = latest && solutionFor(workload, latest.message);
   return solution && {
     state: view.secondsSince(latest.at) < RECURRENCE_SECONDS ? 'failed' : 'done',
     cause: 'evicted',
@@ -37,8 +37,8 @@ function evictionsOf(view: ClusterView, workload: KubeObject, pod: KubeObject): 
 }
 
 /** Returns nothing for other evictions, and if the limit was raised since. */
-function solutionFor(view: ClusterView, workload: KubeObject, message: string): Solution | undefined {
-  const pod = podTemplateOf(workload);
+function solutionFor(workload: KubeObject, message: string): Solution | undefined {
+  const pod = podTemplateOf(workload)!;
   const exceeded = parseQuantity(/limit (?:of containers )?"?([\d.]+[A-Za-z]*)/.exec(message)?.[1]);
   if (exceeded === undefined) {
     return undefined;
@@ -46,12 +46,12 @@ function solutionFor(view: ClusterView, workload: KubeObject, message: string): 
   const larger = sizeCode(GROWTH * exceeded);
   const [, volumeName] = /EmptyDir volume "([^"]+)"/.exec(message) ?? [];
   if (volumeName !== undefined) {
-    const volume = pod.spec.volumes?.find(({ name, emptyDir }: any) => name === volumeName && parseQuantity(emptyDir?.sizeLimit) === exceeded);
-    return volume && mounted({ view, workload, pod }, volume, `Volume.scratch(${larger})`, 'give the folder more room');
+    const volume = pod.spec.volumes?.find(({ name, emptyDir }) => name === volumeName && parseQuantity(emptyDir?.sizeLimit) === exceeded);
+    return volume && mounted({ workload, pod }, volume, `Volume.scratch(${larger})`, 'give the folder more room');
   }
   const container = containersOf(pod.spec).find(({ name }) => message.startsWith(`Container ${name} `));
-  const limits = (container ? [container] : pod.spec.containers).map(({ resources }: any) => parseQuantity(resources?.limits?.['ephemeral-storage']));
-  return limits.some((limit: number) => limit > exceeded)
+  const limits = (container ? [container] : pod.spec.containers).map(({ resources }) => parseQuantity(resources?.limits?.['ephemeral-storage']));
+  return limits.some((limit = 0) => limit > exceeded)
     ? undefined
     : setProp({ workload, container }, 'resources.ephemeralStorage', larger, 'raise the limit for logs, scratch volumes and the root file system');
 }

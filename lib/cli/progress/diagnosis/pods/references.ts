@@ -21,7 +21,7 @@ interface Missing {
 /** Returns the keys by which the pods of a `spec` wait for migrations. Each is the name of a Job. */
 export function gatesOf(spec: any): { readonly name: string; readonly key: string }[] {
   return containersOf(spec).flatMap(({ env }) => env ?? []).filter(isGate)
-    .map(({ valueFrom }) => valueFrom.configMapKeyRef);
+    .map(({ valueFrom }) => valueFrom!.configMapKeyRef);
 }
 
 /** Diagnoses a pod that lacks a Secret, a ConfigMap, one of their keys, or a volume. */

@@ -24,7 +24,7 @@ describe('stages example: two teams with an App each', () => {
       .map(({ metadata }) => metadata.namespace))).toEqual(new Set(['news-pr-7']));
   });
 
-  test.each(['feeds', 'web'])('shares %s with the workload that asks for it', (target) => {
+  test.each(['feeds', 'web'])('shares %s with the workload that requests it', (target) => {
     const { sharedBy } = JSON.parse(filesOf(sales, 'reports', `bind-${target}`)['binding.json']);
     const grant = objectsOf(news).find(({ kind, metadata }) => kind === 'RoleBinding'
       && metadata.namespace === sharedBy.namespace && metadata.name === `${target}.for.${sharedBy.instance}.sales`);

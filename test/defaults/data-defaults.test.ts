@@ -44,7 +44,7 @@ function idsOf(defaults: PatternDefaultsProps, build: Build): string[] {
 }
 
 describe('backup and metrics of PatternDefaults', () => {
-  test.each(CLUSTERS)('are like the props of %s, which production asks for', (_, build) => {
+  test.each(CLUSTERS)('are like the props of %s, which production requires', (_, build) => {
     expect(inProduction(PROTECTED, build)).toEqual(inProduction({}, build, PROTECTED));
     expect(idsOf({}, build)).toEqual(['missing-backup', 'missing-metrics']);
   });

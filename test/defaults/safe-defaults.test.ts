@@ -57,7 +57,7 @@ describe('a program in the App of cdk8s, without any call of PatternDefaults', (
     warningsOf(() => expect(() => [build(chart), App.of(chart).synthYaml()]).toThrow(error));
   });
 
-  test('is told of a database without backups, which fails production', () => {
+  test('is warned of a database without backups, which fails production', () => {
     const inProduction = plain();
     PatternDefaults.of(inProduction).set({ stage: Stage.PRODUCTION });
 

@@ -102,9 +102,9 @@ class SwitchoverProgram(unittest.TestCase):
 
 class AwaitPatroni(unittest.TestCase):
     def attempts(self, answers):
-        with mock.patch.object(neighbours, 'status', side_effect=answers) as ask, mock.patch.object(member.time, 'sleep'):
+        with mock.patch.object(neighbours, 'status', side_effect=answers) as query, mock.patch.object(member.time, 'sleep'):
             member.Member(ME, 'bin', 'data', 'socket').await_start()
-        return ask.call_count
+        return query.call_count
 
     def test_the_start_check_ends_as_soon_as_patroni_responds(self):
         self.assertEqual(1, self.attempts([REPLICA]))

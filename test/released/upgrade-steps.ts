@@ -24,7 +24,7 @@ function withoutRemovedProps(text: string): string {
     .replace(/\bpull: \{/g, 'imagePull: {');
 }
 
-/** Step 4: removes the acknowledgements of ids that are gone, and adds those that the synthesis asks for. */
+/** Step 4: removes the acknowledgements of ids that are gone, and adds those that the synthesis requires. */
 function withAcknowledgements(text: string, ids: string[] = []): string {
   const calls = ids.map((id) => `require('../../lib').PatternDefaults.of($1).acknowledge('${id}', 'yes');`).join('');
   const isGone = (id: string) => !WARNING_IDS.includes(id as never);

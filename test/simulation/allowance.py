@@ -1,4 +1,4 @@
-"""What a model may forgive: the losses and dead ends that the manual tells users."""
+"""What a model may forgive: the losses and dead ends that the manual names."""
 from __future__ import annotations
 
 from typing import NamedTuple

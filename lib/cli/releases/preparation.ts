@@ -125,7 +125,7 @@ export class Preparation {
       return ExitCode.OK;
     }
     if (this.needsConfirmation(plan)) {
-      return this.ask();
+      return this.confirm();
     }
     this.signal.throwIfAborted();
     if (namespaces.length > 0) {
@@ -173,7 +173,7 @@ export class Preparation {
   }
 
   /** The cluster can change while the prompt is open, so a yes causes a new plan. */
-  private async ask(): Promise<Approved | ExitCode> {
+  private async confirm(): Promise<Approved | ExitCode> {
     this.shown.isConfirmed = await this.invocation.confirm!('Deploy, and delete the objects that are marked with -?', this.signal);
     if (this.shown.isConfirmed) {
       return this.run();

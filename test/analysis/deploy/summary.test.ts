@@ -51,7 +51,7 @@ test.each([
   [`api:1@${DIGESTS[0]}`, `api:2@${DIGESTS[1]}`, '1 → 2'],
   [`api:1@${DIGESTS[0]}`, `api:1@${DIGESTS[1]}`, '1@aaaaaaaaaaaa → 1@bbbbbbbbbbbb'],
   [`api@${DIGESTS[0]}`, `api@${DIGESTS[1]}`, '@aaaaaaaaaaaa → @bbbbbbbbbbbb'],
-])('%s and %s are told apart', (before, after, change) => {
+])('%s and %s are distinguished', (before, after, change) => {
   expect(versionChange(before, after)).toBe(change);
 });
 

@@ -13,7 +13,7 @@ export class Referee {
   /** Returns the rules that a step has broken. */
   public judge(step: Step, outcome: Outcome, before: ObjectSet, after: ObjectSet): string[] {
     if (step.action === 'forget') {
-      // only the record tells the plain files of one project apart
+      // only the record distinguishes the plain files of one project
       this.holders.forEach((parts, uid) => this.holders.set(uid, new Set([...parts].map((part) => part[0]))));
     }
     if (step.action !== 'deploy') return [];

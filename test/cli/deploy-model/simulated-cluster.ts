@@ -25,7 +25,7 @@ export class SimulatedCluster {
   public readonly objects = new Map<string, KubeObject>();
   /** That of each container. */
   public log = 'starting with password=hunter2\n';
-  /** What tells its namespaces from those of another cluster. */
+  /** What distinguishes its namespaces from those of another cluster. */
   public identity = 'a cluster';
   /** The namespaces that the account may not read. */
   public hidden: string[] = [];

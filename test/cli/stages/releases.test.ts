@@ -142,7 +142,7 @@ describe('rollback', () => {
     expect((await cli(['rollback'])).output).toContain('needs a stage');
   });
 
-  test('returns to an image that wasn\'t committed, and asks for the commit of other changes', async () => {
+  test('returns to an image that wasn\'t committed, and requires the commit of other changes', async () => {
     for (const main of [program(2), program(2, 'hi')]) {
       project.write('main.ts', main);
       await project.expect('production deploy');
@@ -169,7 +169,7 @@ describe('rollback', () => {
     expect(running()).toBe('acme/api:1 hello');
   });
 
-  test('gives a preview its host name, or asks for it', async () => {
+  test('gives a preview its host name, or requires it', async () => {
     await project.expect('NAMESPACE=pr-1 HOST=.a IMAGE=acme/api:2 preview deploy --context live');
     await project.expect('NAMESPACE=pr-1 HOST=.a IMAGE=acme/api:3 preview deploy');
 

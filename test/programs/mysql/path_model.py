@@ -49,7 +49,7 @@ class Store(MemoryStore):
 
 
 class History:
-    """Data is a dict from each GTID to the time of its write, which tells two writes with one GTID apart."""
+    """Data is a dict from each GTID to the time of its write, which distinguishes two writes with one GTID."""
 
     def __init__(self, seed):
         self.random, self.store, self.counts = random.Random(seed), Store(), collections.Counter()

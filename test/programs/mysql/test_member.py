@@ -34,9 +34,9 @@ class ShutdownStep(unittest.TestCase):
 
     def test_returns_the_step_of_a_member_that_restarts(self):
         for title, me, mine, leaving, primary, answer, step in [
-            ('the primary, other members remain', 'shop-0', LEADER, stopping('shop-0'), None, None, 'hand over'),
-            ('the primary, its pod was force-deleted', 'shop-0', LEADER, {'shop-1': False, 'shop-2': False}, None, None, 'hand over'),
-            ('the primary, all members stop: it accepts no more writes', 'shop-0', LEADER, stopping(*ALL), None, None, 'hand over'),
+            ('the primary, other members remain', 'shop-0', LEADER, stopping('shop-0'), None, None, 'switchover'),
+            ('the primary, its pod was force-deleted', 'shop-0', LEADER, {'shop-1': False, 'shop-2': False}, None, None, 'switchover'),
+            ('the primary, all members stop: it accepts no more writes', 'shop-0', LEADER, stopping(*ALL), None, None, 'switchover'),
             ('the primary, it no longer accepts writes', 'shop-0', CLOSED, stopping(*ALL), None, None, None),
             ('a secondary', 'shop-1', FOLLOWER, stopping('shop-1'), 'shop-0', LEADER, None),
             ('a secondary, the primary stops as well', 'shop-1', FOLLOWER, stopping(*ALL), 'shop-0', LEADER, 'linger'),
@@ -57,10 +57,10 @@ class ShutdownStep(unittest.TestCase):
 
     def test_returns_the_step_of_a_member_that_is_scaled_down(self):
         follows = dict(FOLLOWER, primary='shop-2')
-        leads = dict(LEADER, primary='shop-2')
+        leader = dict(LEADER, primary='shop-2')
         for title, me, mine, declared, primary, answer, step in [
-            ('the primary, one member remains', 'shop-2', leads, 1, None, None, 'hand over'),
-            ('a secondary, the primary is removed too', 'shop-1', follows, 1, 'shop-2', leads, 'hold'),
+            ('the primary, one member remains', 'shop-2', leader, 1, None, None, 'switchover'),
+            ('a secondary, the primary is removed too', 'shop-1', follows, 1, 'shop-2', leader, 'hold'),
             ('a secondary, the primary remains', 'shop-1', FOLLOWER, 1, 'shop-0', LEADER, None),
             ('a secondary, enough members remain', 'shop-2', FOLLOWER, 2, 'shop-0', LEADER, None),
             ('there is no primary', 'shop-2', FOLLOWER, 1, None, None, 'hold'),
@@ -99,7 +99,7 @@ class Switchover(unittest.TestCase):
                 mock.patch.object(group, 'query_status', lambda: next(looks)), mock.patch.object(kube_api, 'read', return_value='default'), \
                 mock.patch.object(roles, 'put', lambda _, name, role, *more: done.append('%s %s' % (name, role))), \
                 mock.patch.object(member.time, 'sleep', self.slept.append), contextlib.redirect_stdout(io.StringIO()):
-            member.Member('shop-0', 'domain').switchover(member.Observation('hand over', mine, leaving), away)
+            member.Member('shop-0', 'domain').switchover(member.Observation('switchover', mine, leaving), away)
         return done
 
     def test_moves_the_primary_label_to_the_new_primary_before_the_switchover(self):

@@ -19,7 +19,7 @@ class Role(unittest.TestCase):
 
 class MayTakeLabel(unittest.TestCase):
     def test_member_with_the_newer_view_takes_the_primary_label(self):
-        for title, view, holder, leads, taken in [
+        for title, view, holder, is_primary, taken in [
             ('a new primary takes the label', '17:5', '17:4', True, True),
             ('a frozen old primary that resumes does not', '17:4', '17:5', True, False),
             ('even if the holder does not respond', '17:4', '17:5', None, False),
@@ -34,9 +34,9 @@ class MayTakeLabel(unittest.TestCase):
             ('a label without a view, and the holder is the primary', '17:4', '', True, False),
         ]:
             with self.subTest(title):
-                self.assertEqual(taken, roles.may_take(view, holder, lambda leads=leads: leads))
+                self.assertEqual(taken, roles.may_take(view, holder, lambda is_primary=is_primary: is_primary))
 
     def test_holder_is_queried_only_if_the_views_do_not_decide(self):
-        leads = mock.Mock()
-        roles.may_take('17:5', '17:4', leads)
-        leads.assert_not_called()
+        is_primary = mock.Mock()
+        roles.may_take('17:5', '17:4', is_primary)
+        is_primary.assert_not_called()

@@ -14,7 +14,7 @@ class SwitchoverToRemainingMember(unittest.TestCase):
     def test_does_not_choose_a_member_that_is_removed(self):
         follows = {**LEADER, 'replication': [ALSO_STREAMING, {'application_name': 'orders-0', 'state': 'streaming'}]}
         pods = {'orders-1': True, 'orders-2': False, 'orders-0': False}
-        seen = member.Observation('hand over', 1, follows, pods, [], {name: name for name in pods})
+        seen = member.Observation('switchover', 1, follows, pods, [], {name: name for name in pods})
         with mock.patch.object(member.Member, 'observe', return_value=seen), mock.patch.object(leader_lock.peers, 'declared_members'), \
                 mock.patch.object(leader_lock, 'request_failover') as request_failover, \
                 mock.patch.object(leader_lock.neighbours, 'status', return_value={'xlog': {'replayed_location': 200}}), \
@@ -47,7 +47,7 @@ class OldPrimary(unittest.TestCase):
 
 class ForceDeletedPrimary(unittest.TestCase):
     def test_stops_its_server_and_then_releases_the_lock_without_a_request_to_a_member(self):
-        seen = member.Observation('hand over', 3, LEADER, {**leaving(), ME: False}, ['orders-1'], dict.fromkeys(leaving(), 'address'))
+        seen = member.Observation('switchover', 3, LEADER, {**leaving(), ME: False}, ['orders-1'], dict.fromkeys(leaving(), 'address'))
         with mock.patch.object(leader_lock.neighbours, 'status', return_value=None) as status, mock.patch.object(leader_lock, 'stop') as stop, \
                 mock.patch.object(leader_lock.patroni_api, 'call') as call, mock.patch.object(leader_lock, 'withdraw_status') as withdraw, \
                 mock.patch.object(leader_lock, 'release') as release:
@@ -99,7 +99,7 @@ class RespondingMembers(unittest.TestCase):
     FOLLOWED = {**LEADER, 'replication': [{'application_name': 'orders-%d' % i, 'state': 'streaming'} for i in (9, 2, 1)]}
 
     def responding(self, pods, status=FOLLOWED, confirming=(), declared=None, silent=()):
-        seen = member.Observation('hand over', declared, status, pods, confirming, self.ADDRESSES)
+        seen = member.Observation('switchover', declared, status, pods, confirming, self.ADDRESSES)
         with mock.patch.object(leader_lock.neighbours, 'status', side_effect=lambda address, _: None if address in ('', *silent) else address):
             return list(leader_lock.responding(ME, seen))
 

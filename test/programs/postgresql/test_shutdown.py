@@ -20,14 +20,14 @@ from postgresql.stops import (
 
 class DecideShutdown(unittest.TestCase):
     CASES = {
-        'the primary, a replica is streaming': (LEADER, leaving(), NO_OTHER_PRIMARY, 'hand over'),
-        'the primary, with its older role name': ({**LEADER, 'role': 'master'}, leaving(), NO_OTHER_PRIMARY, 'hand over'),
+        'the primary, a replica is streaming': (LEADER, leaving(), NO_OTHER_PRIMARY, 'switchover'),
+        'the primary, with its older role name': ({**LEADER, 'role': 'master'}, leaving(), NO_OTHER_PRIMARY, 'switchover'),
         'the primary, no replica is streaming': ({**LEADER, 'replication': [CATCHING_UP]}, leaving(), NO_OTHER_PRIMARY, None),
         'the primary, the only member': (ALONE, leaving(pods=1), NO_OTHER_PRIMARY, None),
         'the primary, all members are terminating': (LEADER, leaving(1, 2), NO_OTHER_PRIMARY, None),
         'the primary, the streaming replica is terminating': (LEADER, leaving(1), NO_OTHER_PRIMARY, None),
         'the primary, one of two streaming replicas remains': (
-            {**LEADER, 'replication': [STREAMING, ALSO_STREAMING]}, leaving(1), NO_OTHER_PRIMARY, 'hand over'),
+            {**LEADER, 'replication': [STREAMING, ALSO_STREAMING]}, leaving(1), NO_OTHER_PRIMARY, 'switchover'),
         'the primary, a receiver is streaming': ({**LEADER, 'replication': [{'application_name': 'archive', 'state': 'streaming'}]}, leaving(),
                                                        NO_OTHER_PRIMARY, None),
         'the primary, the pod of the streaming replica is gone': (LEADER, leaving(pods=1), NO_OTHER_PRIMARY, None),
@@ -39,7 +39,7 @@ class DecideShutdown(unittest.TestCase):
         'a replica, the terminating primary does not respond': (REPLICA, leaving(1, 2), primary(None), None),
         'a replica, the labelled member is no longer the primary': (REPLICA, leaving(1, 2), primary(NO_PRIMARY), None),
         'it was promoted while it waited, one member remains': (
-            {**LEADER, 'replication': [ALSO_STREAMING]}, leaving(1), NO_OTHER_PRIMARY, 'hand over'),
+            {**LEADER, 'replication': [ALSO_STREAMING]}, leaving(1), NO_OTHER_PRIMARY, 'switchover'),
     }
 
     def test_returns_the_step_before_the_stop(self):
@@ -49,7 +49,7 @@ class DecideShutdown(unittest.TestCase):
 
     def test_new_primary_waits_until_it_is_recorded(self):
         for recorded, status, answer in (('orders-1', ALONE, 'linger'), (ME, ALONE, None), (None, ALONE, None), ('orders-1', STOPPING, None),
-                                      ('orders-1', REPLICA, None), ('orders-1', LEADER, 'hand over')):
+                                      ('orders-1', REPLICA, None), ('orders-1', LEADER, 'switchover')):
             with self.subTest(recorded=recorded, status=status):
                 self.assertEqual(answer, shutdown.decide(ME, status, leaving(), NO_OTHER_PRIMARY, recorded))
 
@@ -60,7 +60,7 @@ class DecideForceDeletion(unittest.TestCase):
 
     def test_switches_over_to_members_that_may_have_confirmed_though_they_no_longer_stream(self):
         for pods in (self.GONE, {**self.GONE, ME: False}):
-            self.assertEqual('hand over', shutdown.decide(ME, ALONE, pods, NO_OTHER_PRIMARY, RECORDED, ['orders-1', 'orders-2']))
+            self.assertEqual('switchover', shutdown.decide(ME, ALONE, pods, NO_OTHER_PRIMARY, RECORDED, ['orders-1', 'orders-2']))
 
     def test_does_not_switch_over_without_other_members(self):
         self.assertIsNone(shutdown.decide(ME, ALONE, self.GONE, NO_OTHER_PRIMARY, RECORDED, []))
@@ -118,7 +118,7 @@ class DecideScaleDown(unittest.TestCase):
     ME = 'orders-2'
     CASES = {
         'it is the primary, a remaining member is streaming': (
-            {**LEADER, 'replication': [{'application_name': 'orders-0', 'state': 'streaming'}]}, primary(None), 'hand over'),
+            {**LEADER, 'replication': [{'application_name': 'orders-0', 'state': 'streaming'}]}, primary(None), 'switchover'),
         'it is the primary, a remaining member is catching up': (
             {**LEADER, 'replication': [{'application_name': 'orders-0', 'state': 'catchup'}]}, primary(None), 'hold'),
         'it is the primary, the remaining member is terminating': ({**LEADER, 'replication': [STREAMING]}, primary(None), 'hold'),
@@ -147,7 +147,7 @@ class DecideScaleDown(unittest.TestCase):
                 self.assertIsNone(shutdown.decide_leaving(self.ME, 1, 1, REPLICA, pods, other))
 
     def test_switches_over_after_a_force_deletion_to_a_member_that_may_have_confirmed(self):
-        for confirming, answer in ((['orders-0', 'orders-1'], 'hand over'), (['orders-1'], 'hold'), ([], 'hold')):
+        for confirming, answer in ((['orders-0', 'orders-1'], 'switchover'), (['orders-1'], 'hold'), ([], 'hold')):
             pods = {'orders-0': False, 'orders-1': True}
             self.assertEqual(answer, shutdown.decide_leaving(self.ME, 1, 1, ALONE, pods, NO_OTHER_PRIMARY, confirming))
 

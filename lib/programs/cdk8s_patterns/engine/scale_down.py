@@ -4,14 +4,14 @@ A StatefulSet deletes the pods of a scale-down all at once, whatever their roles
 remaining member. A replica keeps its vote and its data until a remaining member is the primary and no longer needs it. Members that are declared
 again in the meantime still have to stop, and do so one at a time.
 
-The `status` of a member says whether it is the primary (`leads`), whether its server runs (`works`), and which members replicate from it
+The `status` of a member says whether it is the primary (`is_primary`), whether its server runs (`works`), and which members replicate from it
 (`follows`). It is None if the member doesn't respond. `leaving` says for each pod whether it is terminating. `primary` is the name and the status
 of another member that has the role label. `confirming` are the members that may have confirmed the writes of this member.
 """
 from typing import Collection, Dict, List, Optional, Tuple
 
 # The steps: make another member the primary; wait briefly for the primary; wait until this member is no longer needed.
-SWITCHOVER, LINGER, HOLD = 'hand over', 'linger', 'hold'
+SWITCHOVER, LINGER, HOLD = 'switchover', 'linger', 'hold'
 
 Primary = Tuple[Optional[str], Optional[dict]]
 
@@ -23,12 +23,12 @@ def before_stopping(me: str, status: dict, leaving: Dict[str, bool], primary: Pr
     A replica lingers while a terminating primary still runs. A new primary lingers until it is the `recorded` primary, which is None for engines
     that record none.
     """
-    if status['leads']:
+    if status['is_primary']:
         if any(not leaving.get(name, True) for name in followers(me, status['follows'], leaving, confirming) if name != me):
             return SWITCHOVER
         return LINGER if recorded not in (me, None) and status['works'] else None
     name, other = primary
-    return LINGER if name and leaving.get(name) and other and other['leads'] and other['works'] else None
+    return LINGER if name and leaving.get(name) and other and other['is_primary'] and other['works'] else None
 
 
 def is_force_deleted(me: str, leaving: Dict[str, bool]) -> bool:
@@ -43,8 +43,8 @@ def followers(me: str, following: Collection[str], leaving: Dict[str, bool], con
 
 def primary_and_followers(me: str, status: dict, primary: Primary) -> Tuple[Optional[str], List[str]]:
     """A member with the role label counts as the primary only if its status agrees."""
-    name, found = (me, status) if status['leads'] else primary
-    return (name, found['follows']) if found and found['leads'] else (None, [])
+    name, found = (me, status) if status['is_primary'] else primary
+    return (name, found['follows']) if found and found['is_primary'] else (None, [])
 
 
 def is_scaled_down(name: str, declared: Optional[int]) -> bool:

@@ -33,7 +33,7 @@ case lists:all(fun({Q, Offset}) -> State = Replicas(Q), lists:all(fun(Node) -> H
 end.'
 
 # Stops the server, and leaves the Raft group that coordinates all streams, which `reset` doesn't. Of two voters, the remaining one can remove the
-# other only as the leader, so this fails until another member leads. The group adds each running node: a voter that has lost its volume is
+# other only as the leader, so this fails until another member is the leader. The group adds each running node: a voter that has lost its volume is
 # replaced by its removal, and this member is removed only after its stop.
 # It also fails if a classic queue has got a message that the controller's statistics don't show yet.
 LEAVE='

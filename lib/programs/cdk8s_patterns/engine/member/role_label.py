@@ -17,16 +17,16 @@ def is_on(pod):
     return pod['metadata']['labels'].get(LABEL) == PRIMARY
 
 
-def take(namespace, cluster, me, leads, keys=(LABEL,)):
+def take(namespace, cluster, me, is_primary, keys=(LABEL,)):
     """Labels this pod as the primary, and removes the label from all other pods.
 
     A partitioned old primary can't release the label, and would get half of the new connections until its node is marked as not ready. This call
-    may be late, so `leads()` confirms that this member is still the primary before other pods are changed.
+    may be late, so `is_primary()` confirms that this member is still the primary before other pods are changed.
     """
     pods = [pod['metadata']['name'] for pod in holders(namespace, cluster)]
     if me not in pods:
         put(namespace, me, PRIMARY, keys=keys)
-    if not leads():
+    if not is_primary():
         put(namespace, me, None, keys=keys)
         return
     for name in pods:

@@ -59,7 +59,7 @@ class Member(hooks.Member):
             step = scale_down.before_stopping(self.name, scale_down_status(mine), terminating, (primary, primary_status), None)
         # a primary that stops with all other members becomes read-only: its commits would wait for votes that never arrive
         stops_writes = not away and step is None and group.is_writable(mine)
-        return Observation('hand over' if stops_writes else step, mine, terminating)
+        return Observation('switchover' if stops_writes else step, mine, terminating)
 
     def switchover(self, seen: Observation, away: bool) -> None:
         if seen.mine is None:
@@ -126,5 +126,5 @@ def label(name: str, role: str, view: Optional[str] = None) -> None:
 
 def scale_down_status(status: Status) -> dict:
     """Converts a status to the form that scale_down.py needs."""
-    return {'leads': group.is_primary(status), 'works': group.is_writable(status),
+    return {'is_primary': group.is_primary(status), 'works': group.is_writable(status),
             'follows': [name for name, state in status['group'].items() if state == 'ONLINE' and name != status['primary']]}

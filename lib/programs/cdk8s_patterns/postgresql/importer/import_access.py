@@ -102,7 +102,7 @@ class Access:
 
     def grant_roles(self) -> None:
         memberships = [one for one in self.original['memberships'] if not self.is_managed(one['role']) and not self.is_managed(one['member'])]
-        # the objects of the former owner have moved, and its policies and privileges haven't
+        # the objects of the previous owner have moved, and its policies and privileges haven't
         moved = [{**one, 'role': self.owner} for one in memberships if one['role'] == self.former]
         # this cluster's `postgres` is a superuser, so the owner can't get the groups of such an owner through it
         if self.former == 'postgres' and not self.roles[self.former]['is_superuser']:

@@ -62,7 +62,7 @@ def switchover(member, seen, away):
         checkpoint(programs, member.folder)
         await_pause_of_patroni()
         seen = member.observe(peers.declared_members(me), away)
-        if seen.step != 'hand over':
+        if seen.step != 'switchover':
             return  # the other members are terminating now, or no longer stream
         pooler_drain.drain(system_passwords.local_sql(programs + '/psql', member.folder))
     disconnect_consumers(member, seen.status)

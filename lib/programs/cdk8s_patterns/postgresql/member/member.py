@@ -37,7 +37,7 @@ class Member(hooks.Member):
             raise
         if away:
             step = shutdown.decide_leaving(self.name, declared, neighbours.confirmations(self.name), status, leaving, primary, confirming)
-        elif is_scaled_down(self.name, declared) and not shutdown.leads(status):
+        elif is_scaled_down(self.name, declared) and not shutdown.has_primary_role(status):
             step = None  # if it waited for a stopping primary, it could be elected
         else:
             step = shutdown.decide(self.name, status, leaving, primary, recorded_sync, confirming)

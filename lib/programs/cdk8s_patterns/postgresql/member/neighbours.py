@@ -17,7 +17,7 @@ def observe(me: str) -> tuple[tuple, dict[str, str]]:
     """Returns the arguments of `shutdown.decide`, and the addresses of all pods."""
     leaving, addresses, primary = peers.see(me)
     own = patroni_api.call('localhost', 'GET', '/patroni')
-    if shutdown.leads(own):
+    if shutdown.has_primary_role(own):
         return (own, leaving, (None, None), *recorded_sync(me)), addresses
     return (own, leaving, (primary, status(addresses[primary]) if primary else None), None, []), addresses
 

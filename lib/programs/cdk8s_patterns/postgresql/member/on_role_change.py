@@ -15,7 +15,7 @@ from .. import patroni_api, patroni_state
 from . import service_label, system_passwords
 
 
-def leads():
+def is_primary():
     """Whether this member holds the leader lock. A timeout counts as yes, because Patroni has just reported the promotion."""
     try:
         patroni_api.call('localhost', 'GET', '/primary')
@@ -31,7 +31,7 @@ def main():
     if not patroni_state.is_primary(role):
         return
     try:
-        role_label.take(kube_api.read('namespace'), scope, os.environ['HOSTNAME'], leads, service_label.BOTH)
+        role_label.take(kube_api.read('namespace'), scope, os.environ['HOSTNAME'], is_primary, service_label.BOTH)
     finally:
         system_passwords.after_promotion(system_passwords.local_sql(psql, socket))
 

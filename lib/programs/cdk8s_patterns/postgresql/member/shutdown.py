@@ -18,7 +18,7 @@ def decide(me: str, status: dict, leaving: dict[str, bool], primary: Primary, re
 def decide_leaving(me: str, declared: Optional[int], confirmations: int, status: dict, leaving: dict[str, bool], primary: Primary,
                    confirming: Collection[str] = ()) -> Optional[str]:
     """Like `decide`, for a member that a scale-down removes: the step may also be 'hold'."""
-    if is_force_deleted(me, leaving) and not leads(status):
+    if is_force_deleted(me, leaving) and not has_primary_role(status):
         # NetworkPolicies no longer match its pod: it can't reach the primary or be promoted, and it blocks the volume for its successor
         return None
     if is_empty(status):
@@ -32,16 +32,16 @@ def decide_leaving(me: str, declared: Optional[int], confirmations: int, status:
 
 def summary(status: dict) -> dict:
     """Converts Patroni's status to the engine-neutral form of scale_down.py."""
-    return {'leads': leads(status), 'works': status['state'] == 'running', 'follows': streaming(status)}
+    return {'is_primary': has_primary_role(status), 'works': status['state'] == 'running', 'follows': streaming(status)}
 
 
-def leads(status: dict) -> bool:
+def has_primary_role(status: dict) -> bool:
     return is_primary(status['role'])
 
 
 def switchover_complete(status: dict) -> bool:
     """Whether another member holds the leader lock."""
-    return not leads(status) and not status.get('cluster_unlocked')
+    return not has_primary_role(status) and not status.get('cluster_unlocked')
 
 
 def switchover_candidate(end: int, timeline: Optional[int], answers: dict[str, dict], confirming: Collection[str]) -> Optional[str]:

@@ -16,7 +16,7 @@ ASKS, YES = b'asks', b'yes'
 
 
 def obstacles(namespace: str, want: Want, pods: Dict[str, Pod], hosts: Dict[str, str]) -> Optional[List[str]]:
-    """Returns the other members that have a volume and don't report it as empty, or None unless the first one asks."""
+    """Returns the other members that have a volume and don't report it as empty, or None unless the first one requests the permit."""
     first = want['members'][0]
     if first not in pods or not pods[first]['node'] or empty_port.exchange(hosts[first]) != ASKS:
         return None

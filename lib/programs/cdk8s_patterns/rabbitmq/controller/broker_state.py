@@ -139,7 +139,7 @@ class Seen(state.Observed, Cluster, Settings):
     just_deleted: List[str]
     # the kept claims of removed members; read only while no member responds
     kept_claims: List[str]
-    # the members that may have data; None unless the first member asks to bootstrap (bootstrap_permit.py)
+    # the members that may have data; None unless the first member requests to bootstrap (bootstrap_permit.py)
     bootstrap_obstacles: Optional[List[str]]
     # the members that can't be scheduled, and whose data the running members have too (placement.py)
     replicated_elsewhere: List[str]

@@ -132,4 +132,4 @@ def wait(condition: Callable[[], bool], seconds: float, pause: float) -> bool:
 
 def scale_down_status(status: Status) -> dict:
     """Converts a status to the form that scale_down.py needs."""
-    return {'leads': status['state'] == PRIMARY, 'works': True, 'follows': status['replicas']}
+    return {'is_primary': status['state'] == PRIMARY, 'works': True, 'follows': status['replicas']}

@@ -141,7 +141,9 @@ export class ServerTrust {
     const kept = own.map((one) => roots.includes(one) && isMounted(one) ? { name: one.name, value: file } : one);
     const reachesOther = this.hasOtherPostgres || allowsOtherPostgresql(this.policy);
     const withheld = reachesOther ? [MODE, OF_LIBPQ] : roots.every(isMounted) ? [] : [MODE];
-    const hasOwnSetting = stated.some((one) => one.name === MODE || isMounted(one) || this.withJdbc.has(one.value));
+    // a driver only finds its CAs in `roots`, and doesn't start TLS because of them
+    const hasOwnSetting = stated.some((one) =>
+      one.name === MODE || (isMounted(one) && !roots.includes(one)) || this.withJdbc.has(one.value));
     if (withheld.length > 0 && !hasOwnSetting) {
       this.warnOfPlainText(reachesOther ? 'may reach another PostgreSQL' : 'has CAs of its own');
     }

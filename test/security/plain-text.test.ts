@@ -149,6 +149,10 @@ describe.each<[string, object, number]>([
     expect(idsWith({ DATABASE_URL: 'uri' })).toEqual(['unencrypted-connection']);
   });
 
+  test('is a warning if the CA is only in a variable that starts no TLS', () => {
+    expect(idsWith({ DATABASE_URL: 'uri', PGSSLROOTCERT: 'ca-file' })).toEqual(['unencrypted-connection']);
+  });
+
   test('is none if its driver gets the CA, or the server refuses plain text', () => {
     expect(idsWith({ DB_SSL_MODE: 'sslmode', DB_SSL_CA: 'ca-file' })).toEqual([]);
     expect(idsWith({ DB_URL: 'jdbc' })).toEqual([]);

@@ -15,7 +15,9 @@ ID_LENGTH = 8
 
 
 def back_up(repository: Repository, name: str, folder: str, *options: str) -> Snapshot:
-    output = repository.write('backup', '.', '--quiet', '--host', name, '--group-by=host', *options, cwd=folder)
+    # the scan is a second walk of the folder, only for a display of the progress
+    args = ('--quiet', '--no-scan', '--host', name, '--group-by=host', *options)
+    output = repository.write('backup', '.', *args, cwd=folder)
     summary = json.loads(output.splitlines()[-1])
     return Snapshot(summary['snapshot_id'], name, seconds_of(summary['backup_start']), {},
                     summary['total_files_processed'], summary['total_bytes_processed'])

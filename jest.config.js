@@ -20,6 +20,4 @@ module.exports = {
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],
   transform: { '\\.ts$|/node_modules/.*\\.js$': require.resolve('./test/jest/transform.js') },
   transformIgnorePatterns: [`^(?!.*/node_modules/(${MODULES.join('|')})/).*/node_modules/`],
-  // it exports nothing to `require`
-  moduleNameMapper: { '^unicorn-magic$': '<rootDir>/node_modules/unicorn-magic/node.js' },
 };

@@ -33,7 +33,7 @@ export type KubectlCall = (args: string[], options?: RunOptions) => Promise<stri
 
 /** Runs a command to its end, whatever its exit code. */
 export async function run(command: string, args: string[], options: RunOptions = {}): Promise<CommandResult> {
-  const { input = '', seconds = 120, signal, detached, env, mayPrompt, onPause } = options;
+  const { input = '', seconds = 120, signal, detached, env = process.env, mayPrompt, onPause } = options;
   const { execa } = await import('execa');
   const cancelSignal = AbortSignal.any([AbortSignal.timeout(seconds * 1000), signal ?? []].flat());
   const child = execa(command, args, {

@@ -15,8 +15,9 @@ test('a command that leaves its input unread has its own exit code and output', 
     .toEqual({ code: 3, stdout: '', stderr: 'no\n' });
 });
 
-test('a missing program is an error', async () => {
-  await expect(run('/missing', [])).rejects.toMatchObject({ code: 'ENOENT' });
+test.each([true, false])('an exit code is a result, and a missing program an error (local: %s)', async (isLocal) => {
+  expect(await sh('echo no >&2; exit 3', { isLocal })).toMatchObject({ code: 3, stdout: '', stderr: 'no\n' });
+  await expect(run('/missing', [], { isLocal })).rejects.toMatchObject({ code: 'ENOENT' });
 });
 
 test('a signal ends a command, and throws its reason', async () => {

@@ -22,7 +22,7 @@ interface Kubeconfig {
 
 /** Returns all contexts that have a server. It contacts no cluster. */
 export async function contextsOf(kubectl: Kubectl): Promise<Context[]> {
-  const config: Kubeconfig = JSON.parse(await kubectl.run(['config', 'view', '--output=json']));
+  const config: Kubeconfig = JSON.parse(await kubectl.run(['config', 'view', '--output=json'], { isLocal: true }));
   const current = config['current-context'];
   const named = (config.contexts ?? []).flatMap(({ name, context: { cluster, namespace } }) => {
     const server = config.clusters?.find((one) => one.name === cluster)?.cluster.server;

@@ -150,7 +150,7 @@ export class Kubectl {
 
   /** Returns nothing if there is no context. */
   private async config(format: string): Promise<string | undefined> {
-    return this.run(['config', 'view', '--minify', `--output=${format}`])
+    return this.run(['config', 'view', '--minify', `--output=${format}`], { isLocal: true })
       .then((output) => output.trim(), (error) => NO_CONTEXT.test(error.message) ? undefined : Promise.reject(error));
   }
 }

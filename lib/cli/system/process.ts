@@ -1,6 +1,7 @@
-import type { ChildProcess } from 'child_process';
+import { ChildProcess, execFile } from 'child_process';
 import { addAbortListener } from 'events';
 import { isatty } from 'tty';
+import { promisify } from 'util';
 
 /** A command that is still running this long after a message probably waits for the user. */
 const PAUSE_MS = 500;
@@ -21,6 +22,8 @@ export interface RunOptions {
   readonly signal?: AbortSignal;
   /** Whether the command has its own process group, which Ctrl-C doesn't reach. */
   readonly detached?: boolean;
+  /** Whether it only reads local files, and has no option but `env`. It starts without the 40 ms that execa loads. */
+  readonly isLocal?: boolean;
   readonly env?: NodeJS.ProcessEnv;
   /** Whether it reads from the terminal, if there is one, instead of `input`. */
   readonly mayPrompt?: boolean;
@@ -34,6 +37,10 @@ export type KubectlCall = (args: string[], options?: RunOptions) => Promise<stri
 /** Runs a command to its end, whatever its exit code. */
 export async function run(command: string, args: string[], options: RunOptions = {}): Promise<CommandResult> {
   const { input = '', seconds = 120, signal, detached, env = process.env, mayPrompt, onPause } = options;
+  if (options.isLocal) {
+    return promisify(execFile)(command, args, { env, maxBuffer: Infinity })
+      .then((output) => ({ code: 0, ...output }), (error) => error.syscall ? Promise.reject(error) : error);
+  }
   const { execa } = await import('execa');
   const cancelSignal = AbortSignal.any([AbortSignal.timeout(seconds * 1000), signal ?? []].flat());
   const child = execa(command, args, {

@@ -13,7 +13,7 @@ const PAIRS: [ours: string[], plain: string[]][] = [
   ],
 ];
 
-function secondsOf(program: string, args: string[]): number {
+export function secondsOf(program: string, args: string[]): number {
   const start = performance.now();
   const { status, stderr } = spawnSync(program, args, { encoding: 'utf8' });
   if (status !== 0) {

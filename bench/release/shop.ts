@@ -19,6 +19,8 @@ export interface Version {
   readonly replicas: number;
   /** That of the worker. */
   readonly minReadySeconds: number;
+  /** How many times the stage has the shop. The names of the others end with their number. */
+  readonly shops?: number;
 }
 
 /** Writes a web app, a worker, a database and a migration: as manifests, or as a chart whose migration is a hook. */
@@ -27,7 +29,10 @@ export function writeShop(folder: string, namespace: string, version: Version, i
   mkdirSync(folder);
   const app = new PatternApp({ outdir: isChart ? join(folder, 'objects') : folder });
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
-  addShop(new Chart(app, 'shop', { namespace }), version, isChart ? Ordering.helmHooks() : Ordering.gate());
+  const chart = new Chart(app, 'shop', { namespace });
+  for (let i = 0; i < (version.shops ?? 1); i++) {
+    addShop(chart, i === 0 ? '' : `-${i}`, version, isChart ? Ordering.helmHooks() : Ordering.gate());
+  }
   app.synth();
   if (isChart) {
     mkdirSync(join(folder, 'templates'));
@@ -37,21 +42,21 @@ export function writeShop(folder: string, namespace: string, version: Version, i
   }
 }
 
-function addShop(chart: Chart, { number, replicas, minReadySeconds }: Version, ordering: Ordering): void {
+function addShop(chart: Chart, suffix: string, { number, replicas, minReadySeconds }: Version, ordering: Ordering): void {
   const program = { image: IMAGE, env: { VERSION: `${number}` }, resources: { cpu: '20m' } };
-  const database = new ReplicatedDatabase(chart, 'database', {
+  const database = new ReplicatedDatabase(chart, `database${suffix}`, {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(5) },
     resources: { cpu: '100m' },
   });
-  const web = new StatelessWebApp(chart, 'web', {
+  const web = new StatelessWebApp(chart, `web${suffix}`, {
     ...program, replicas, port: 8080, health: Health.single('/'), command: ['python3', '-c', SERVER],
   });
-  const worker = new Worker(chart, 'worker', {
+  const worker = new Worker(chart, `worker${suffix}`, {
     ...program, replicas, command: ['python3', '-c', `${STOPS}; signal.pause()`],
     rollout: Rollout.rolling({ minReady: Duration.seconds(minReadySeconds) }),
   });
-  const migrate = new Migration(chart, 'migrate', {
+  const migrate = new Migration(chart, `migrate${suffix}`, {
     ...program, command: ['echo', 'migrated'], before: [web, worker], ordering,
   });
   [web, worker, migrate].forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri' } }));

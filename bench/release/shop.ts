@@ -26,7 +26,7 @@ export interface Version {
 /** Writes a web app, a worker, a database and a migration: as manifests, or as a chart whose migration is a hook. */
 export function writeShop(folder: string, namespace: string, version: Version, isChart: boolean): void {
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
+  mkdirSync(folder, { recursive: true });
   const app = new PatternApp({ outdir: isChart ? join(folder, 'objects') : folder });
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   const chart = new Chart(app, 'shop', { namespace });

@@ -62,6 +62,14 @@ describe('the proxy', () => {
     expect(statSync(dirname(socket)).mode % 0o1000).toBe(0o700);
   });
 
+  test('returns the fields in the order of kubectl, on which the digests of a deploy depend', async () => {
+    const pod = { spec: { containers: [{ name: 'a', env: [{ valueFrom: { name: 'b', key: 'c' } }] }] }, metadata: {} };
+    const { cluster } = await aCluster({ [PODS]: [[200, { items: [pod] }]] });
+
+    expect(JSON.stringify(await cluster.list(['Pod'], 'shop'))).toBe('[{"apiVersion":"v1","kind":"Pod","metadata":{},'
+      + '"spec":{"containers":[{"env":[{"valueFrom":{"key":"c","name":"b"}}],"name":"a"}]}}]');
+  });
+
   test('shows the message of a credential plugin once', async () => {
     const { cluster, warn } = await aCluster({});
 

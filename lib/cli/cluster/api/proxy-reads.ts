@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'http';
 import { text } from 'stream/consumers';
 import { setTimeout as sleep } from 'timers/promises';
-import type { KubeObject } from '../../../analysis/objects';
+import { KubeObject, isMap } from '../../../analysis/objects';
 import { RequestError, unreadable } from '../request-error';
 import type { ApiProxy } from './proxy';
 import { Answer, ApiResource, ListOptions, ObjectReference, PodLogOptions, Reads, resourceOf } from './reads';
@@ -116,9 +116,18 @@ function answerOf(responses: Response[], objectsIn: (body: KubeObject, index: nu
   const isRefusal = ({ code, body }: Response): boolean => code === FORBIDDEN && statusIn(body) !== undefined;
   return {
     objects: responses.flatMap((one, i) => isMissing(one) || isRefusal(one)
-      ? [] : objectsIn(JSON.parse(bodyOf(one)), i)),
+      ? [] : objectsIn(JSON.parse(bodyOf(one)), i).map(sorted)),
     refusals: responses.filter(isRefusal).map(messageOf),
   };
+}
+
+/** Sorts the keys as kubectl does. The digest of an object must be that of the output of its apply, and of its record. */
+function sorted<T>(value: T): T {
+  if (Array.isArray(value)) {
+    return value.map(sorted) as T;
+  }
+  return isMap(value)
+    ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, sorted(value[key])])) as T : value;
 }
 
 function bodyOf(response: Response): string {

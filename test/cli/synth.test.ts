@@ -107,6 +107,12 @@ describe('synth', () => {
       lines: ['undefined', 'main.ts:3: error: mistake', expect.anything()] });
   });
 
+  test.each(['enum A { FIRST }', 'import \'./a\';'])('names the way out if Node.js can\'t run %s', (main) => {
+    const { status, lines } = synth({ 'package.json': '{ "type": "module" }', 'main.ts': main, 'a.ts': '' });
+
+    expect([status, lines.at(-1)]).toEqual([1, expect.stringMatching(/with its \.ts.*install --save-dev esbuild/)]);
+  });
+
   testIfFull('runs what Node.js can\'t, in a project that has esbuild', () => {
     expect(synth({
       'package.json': '{ "type": "module", "devDependencies": { "esbuild": "*" } }',

@@ -4,7 +4,7 @@ import { createRequire } from 'module';
 import { join, resolve } from 'path';
 import { Command, ExitCode, InputError, STAGE_OPTIONS } from '../../terminal';
 import { describeMistakes } from './mistakes';
-import { loaderOf } from './program';
+import { adviceFor, loaderOf } from './program';
 
 const OUTPUT = 'dist';
 /** Enough to reach the user's code from the deepest check. */
@@ -44,7 +44,7 @@ export const command: Command = {
     } catch (error) {
       const mistakes = describeMistakes(error instanceof Error ? error : new Error(String(error)));
       // the compiler names the line of a wrong value, and the library only the construct that uses it
-      [...typeErrors(createRequire(resolve(file))), ...mistakes].forEach((line) => warn(line));
+      [...typeErrors(createRequire(resolve(file))), ...mistakes, ...adviceFor(error)].forEach((line) => warn(line));
       return ExitCode.FAILED;
     }
   },

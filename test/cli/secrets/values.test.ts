@@ -98,6 +98,7 @@ describe('a JSON file', () => {
 
 test.each([
   ['a\n', 'a'], ['a\r\n', 'a'], [' a ', ' a '], ['a\nb\n', 'a\nb\n'], ['a\n\n', 'a\n\n'], ['\0\xff\n', '\0\xff\n'],
+  ['\xef\xbb\xbfa\r\n', 'a'], ['\xef\xbb\xbfa', 'a'], ['\xff\xfea\0\r\0\n\0', 'a'], ['\xff\xfea\0', '\xff\xfea\0'],
 ])('the input %j is the value %j', (input, value) => {
   expect(valueOf(Buffer.from(input, 'latin1')).toString('latin1')).toBe(value);
 });

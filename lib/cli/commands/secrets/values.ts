@@ -41,10 +41,13 @@ export function valueSource(keys: string[], options: Invocation['options']): () 
   return () => fromInput(keys);
 }
 
-/** Returns a single line without its line break, and anything else as it is. */
+/** Returns a single line without its byte-order mark and its line break, and anything else as it is. */
 export function valueOf(input: Buffer): Buffer {
-  const [, line] = /^([^\r\n\0]*)\r?\n$/.exec(input.toString('latin1')) ?? [];
-  return line === undefined ? input : input.subarray(0, line.length);
+  // Windows PowerShell writes UTF-16
+  const isUtf16 = /^\xFF\xFE.*\r\0\n\0$/s.test(input.toString('latin1'));
+  const bytes = (isUtf16 ? Buffer.from(input.toString('utf16le')) : input).toString('latin1');
+  const [, marked, line] = /^(?:\xEF\xBB\xBF([^\r\n\0]*)(?:\r?\n)?|([^\r\n\0]*)\r?\n)$/.exec(bytes) ?? [];
+  return (marked ?? line) === undefined ? input : Buffer.from(marked ?? line, 'latin1');
 }
 
 async function fromInput(keys: string[]): Promise<Map<string, Buffer>> {

@@ -3,14 +3,14 @@ import { InputError, Invocation } from './command';
 
 const HOUR = 3600;
 /** The parser would skip what it doesn't know, and read `1,5h` as 15 hours. */
-const DURATION = /^(\d+ ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?) ?)+$/;
+const DURATION = /^(\d+(\.\d+)? ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?) ?)+$/;
 /** A restore can take days. The timers of Node.js end at 596 hours. */
 const MAX_HOURS = 500;
 const UNITS: [name: string, seconds: number][] = [['d', 24 * HOUR], ['h', HOUR], ['m', 60]];
 
-/** Returns the seconds of a duration such as `90s`, `1h30m` or `2 days`, and NaN for any other string. */
+/** Returns the seconds of a duration such as `90s`, `1h30m`, `1.5h` or `2 days`, and NaN for any other string. */
 export function parseDuration(text: string): number {
-  return DURATION.test(text) ? parse(text, 's')! : NaN;
+  return DURATION.test(text) ? Math.round(parse(text, 's')!) : NaN;
 }
 
 /** Returns a duration in the units of kubectl, such as `0.25ms`, `90s` or `5m`. */

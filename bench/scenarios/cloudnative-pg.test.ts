@@ -70,9 +70,8 @@ describe('the same props with both classes', () => {
 
   scenario('both run pgbench in turn', async () => {
     await reset();
-    await startPgbench();
     for (const database of [OURS, THEIRS]) await apply(database.manifests());
-    for (const database of [OURS, THEIRS]) await database.healthyPrimary();
+    await startPgbench([await OURS.healthyPrimary(), await THEIRS.healthyPrimary()]);
     for (const database of [OURS, THEIRS]) await pgbench(database, '--initialize', '--scale=10', '--quiet');
     for (let i = 0; i < PGBENCH_PAIRS; i++) {
       for (const database of i % 2 === 0 ? [OURS, THEIRS] : [THEIRS, OURS]) {

@@ -110,7 +110,12 @@ export async function pauses(database: Contender, runs: number): Promise<{ secon
 
 const PGBENCH = 'e2e-pgbench';
 
-export const startPgbench = (): Promise<void> => startPod(PGBENCH, ['sleep', 'infinity'], { image: IMAGES.postgresql, labels: LOAD_LABELS });
+/** It runs on a node without a primary, because a hop between nodes changes the rate. */
+export async function startPgbench(primaries: KubeObject[]): Promise<void> {
+  const nodes = (await list('nodes')).filter(({ spec }) => !spec.taints?.length).map(({ metadata }) => metadata.name);
+  const node = nodes.find((name) => primaries.every(({ spec }) => spec.nodeName !== name));
+  await startPod(PGBENCH, ['sleep', 'infinity'], { image: IMAGES.postgresql, labels: LOAD_LABELS, node });
+}
 
 /** Runs pgbench through the Service, and returns its output. */
 export async function pgbench(database: Contender, ...options: string[]): Promise<string> {

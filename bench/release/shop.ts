@@ -42,7 +42,8 @@ export function writeShop(folder: string, namespace: string, version: Version, i
   }
 }
 
-function addShop(chart: Chart, suffix: string, { number, replicas, minReadySeconds }: Version, ordering: Ordering): void {
+function addShop(chart: Chart, suffix: string, version: Version, ordering: Ordering): void {
+  const { number, replicas, minReadySeconds } = version;
   const program = { image: IMAGE, env: { VERSION: `${number}` }, resources: { cpu: '20m' } };
   const database = new ReplicatedDatabase(chart, `database${suffix}`, {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),

@@ -133,7 +133,7 @@ MUTATIONS = [
              script='controller_is_replaced_during_a_recall'),
     Mutation('a reverted recall is not reported', 'recall.py', "if self.was_reverted else ''", "if False else ''",
              script='self_heal_reverts_a_recall', invariant='expectation'),
-    Mutation('the record of a recall outlasts an apply', 'recall_record.py', ".get('cdk8s-patterns/declared')", ".get('')",
+    Mutation('the record of a recall outlasts an apply', 'recall_record.py', '.get(reports.DECLARED)', ".get('')",
              script='apply_declares_the_recalled_members', invariant='scale'),
     Mutation('a recall overrules kubectl scale', 'recall.py', 'replicas == declared', 'bool(declared)',
              script='kubectl_scale_stops_all_members', invariant='expectation'),

@@ -8,7 +8,8 @@ export const IDLE_SECONDS = 12 * 3600;
 
 /** Returns the program of a backup Job, without its data, its scratch volume, and CAs of members that may be gone. */
 export function programOf(cronJob: KubeObject): Pick<Lister, 'command' | 'resources' | 'mounts' | 'volumes'> {
-  const { containers: [{ command = [], args = [], resources, volumeMounts = [] }], volumes: all = [] } = podSpecOf(cronJob);
+  const { containers, volumes: all = [] } = podSpecOf(cronJob);
+  const [{ command = [], args = [], resources, volumeMounts = [] }] = containers;
   const isData = ({ ephemeral, persistentVolumeClaim, secret }: any): boolean => ephemeral ?? persistentVolumeClaim
     ?? (secret?.secretName.endsWith('-generated-ca') || backedUpSecrets(cronJob).includes(secret?.secretName));
   const needed = all.filter((volume) => !isData(volume));

@@ -34,7 +34,7 @@ describe('after a rollback', () => {
       expect(running()).toMatch('acme/api:2');
     });
 
-  test.each([['revert', program(1)], ['correction', program(3, 'hi')]])('a %s needs no confirmation', async (_, main) => {
+  test.each([['revert', program(1)], ['correction', program(3, 'hi')]])('a %s has no prompt', async (_, main) => {
     project.commit(main);
 
     await project.expect('production deploy', 0, /^(?!.*(warning|allow))/s);

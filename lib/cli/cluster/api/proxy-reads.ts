@@ -121,7 +121,7 @@ function answerOf(responses: Response[], objectsIn: (body: KubeObject, index: nu
   };
 }
 
-/** Sorts the keys as kubectl does. The digest of an object must be that of the output of its apply, and of its record. */
+/** Sorts the keys as kubectl does. An object must have the digest of its apply's output, and of its record. */
 function sorted<T>(value: T): T {
   if (Array.isArray(value)) {
     return value.map(sorted) as T;

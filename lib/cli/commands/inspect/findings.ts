@@ -24,7 +24,8 @@ export function findingsOf(results: Results, context: Context): Finding[] {
   return [
     ...queues.slice(0, MAX_BLOCKERS).map((queue) => lockQueue(queue, context)),
     ...prepared.map(({ seconds, remedy, database }): Finding =>
-      [`A prepared transaction has been open for ${durationText(seconds ?? 0)}.`, `to undo it: ${run(remedy, database)}`]),
+      [`A prepared transaction has been open for ${durationText(seconds ?? 0)}.`,
+        `to undo it: ${run(remedy, database)}`]),
     ...transactions.filter(({ id }) => !queues.some(({ blocker }) => blocker.id === id)).map((session): Finding => [
       `A transaction has been open for ${durationText(session.seconds ?? 0)}, which keeps old rows from being removed.`,
       describe(session, context),
@@ -92,7 +93,8 @@ function inPlainText({ plain = [] }: Results, context: Context): Finding[] {
 
 function describe(session: Omit<Session, 'blockers'>, context: Context): string {
   const { id, user, address, state, seconds, statement } = session;
-  return `${id}, ${user} from ${context.clientAt(address)}, ${state} for ${durationText(seconds ?? 0)}: ${shortened(statement)}`;
+  return `${id}, ${user} from ${context.clientAt(address)}, ${state} for ${durationText(seconds ?? 0)}: `
+    + shortened(statement);
 }
 
 /** Returns a statement as one short line. */

@@ -86,7 +86,7 @@ export class Copy {
         problem = level === 'ERROR' ? text : problem;
         others.push(line);
       }
-      const live = (await cluster.list(['Pod'], namespace, COPY_OF)).find(({ metadata }) => metadata.name === pod.metadata.name);
+      const [live] = await cluster.find([pod], namespace);
       if (problem !== undefined || hasEnded) {
         throw new InputError(problem ?? `the copy has ended: ${causeOf(live) ?? others.slice(-5).join(' ')}`);
       }

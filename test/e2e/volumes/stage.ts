@@ -12,6 +12,7 @@ os.makedirs('photos/2027/empty')
 for name in [b'plain.txt', 'photos/2027/grüße 😀.jpg'.encode(), b'new\\nline', b'latin-\\xe4',
              b'-rf', b'.hidden', b'[a]*']:
   open(name, 'wb').write(name * 1000)
+  os.utime(name, (1.7e9 + len(name),) * 2) # restic's tar stream rounds a fraction of a second
 open('large.bin', 'wb').write(os.urandom(20 << 20))
 os.chmod('plain.txt', 0o600); os.chmod('-rf', 0o751); os.chmod('photos/2027', 0o550)
 os.link('plain.txt', 'photos/hard'); os.symlink('../missing', 'photos/dangling'); os.utime('.hidden', (1e9, 1e9))`;

@@ -6,6 +6,7 @@ import { passwordKeys } from './system-users';
 /** Returns the controller, which provisions databases and users and reports why members wait. `marker`: the ConfigMap of the bootstrap marker. */
 export function controllerSpec(
   { backup, restoreFrom }: ClusterFacts, marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters, withoutTls: string[],
+  series: string,
 ): ControllerSpec {
   const usesBackups = (backup ?? restoreFrom) && true;
   return {
@@ -17,6 +18,7 @@ export function controllerSpec(
     // with either value of this parameter, the user has decided about tables without a key (keyless_tables.py)
     config: {
       bootstrapSettings,
+      series,
       addsKeys: parameters.sql_generate_invisible_primary_key === undefined,
       ...withoutTls.length > 0 && { withoutTls },
       ...usesBackups && { usesBackups },

@@ -161,7 +161,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       reservedConfigMaps: [marker],
       exemptions: [{ checkov: 'CKV_K8S_35', reason: 'the programs in a member read passwords from environment variables' }],
       backup: (cluster.backup ?? cluster.restoreFrom) && backupSpec(passwords, marker, PRODUCT),
-      controller: controllerSpec(cluster, marker, bootstrapSettings(this.props), this.parameters, this.withoutTls),
+      controller: controllerSpec(cluster, marker, bootstrapSettings(this.props), this.parameters, this.withoutTls, this.props.version.series),
     };
   }
 

@@ -17,6 +17,7 @@ const MIGRATION = `
   create procedure add_author() insert into authors values (1, 'ada');
   create view author_names as select name from authors;
   call add_author();
+  do md5('a'), sha1('a');
   lock tables plugin_log write; insert into plugin_log values (1); unlock tables;
   create table copied (primary key (id)) as select * from authors;
   begin; create temporary table scratch select * from copied; commit;

@@ -41,6 +41,8 @@ export const MYSQL_LOADER: Loader = {
       + 'or raise group_replication_transaction_size_limit in parameters of the engine'],
     [/^ERROR 1273/, 'MySQL lacks that collation: replace it in the file by one of SHOW COLLATION'],
     [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
+    [/^ERROR (3758|3763|3770|3814)/, 'If that function is MD5() or SHA1(), which 9.7 refuses in the definition of a '
+      + 'table: use SHA2() there, or load into MysqlVersion.V8_4'],
     [/^ERROR 6125/, 'A foreign key refers to columns without a unique key: add one, '
       + 'or set restrict_fk_on_non_standard_key to OFF in parameters of the engine'],
     [/^ERROR (1050|1060|1061)/, RAN_BEFORE],

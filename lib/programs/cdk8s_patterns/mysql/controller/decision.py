@@ -13,6 +13,7 @@ from ...engine.controller.state import Marker
 from .. import group, healing, reports
 from ..bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_records
 from ..member_status import Status
+from . import upgrade_check
 from .mysql_state import Member, Members, Seen, Want
 
 # A client's lock can fail this check, so no apply waits for it.
@@ -84,7 +85,7 @@ class Decisions(hooks.Engine[Want, Seen]):
                     for name, pod in sorted(seen['pods'].items()) if not pod['outdated']
                     for reason, message in seen['reports'].get(name, {}).items()]
         return [*changed_bootstrap_settings(want, seen), *changed_restore_source(want, seen), *reported, *crashing_members(seen),
-                *unwritable_tables(seen.get('other_keyless', []))]
+                *unwritable_tables(seen.get('other_keyless', [])), *upgrade_check.problems(want, seen)]
 
     def why_primary_is_unknown(self, seen: Seen) -> Optional[str]:
         """Returns the reason if the group may have a primary that the controller doesn't see."""

@@ -13,16 +13,17 @@ from ...engine.observation import Twice, poll
 from .. import group, reports, requirements, sql
 from ..bootstrap_marker import UNPROVISIONED, Marker
 from ..member_status import Status
-from . import decision, password_hash, provisioning, tls_requirement
+from . import decision, password_hash, provisioning, tls_requirement, upgrade_check
 from .keyless_tables import TABLES_PER_STEP, KeylessTables
 from .login_cache import LoginCache
-from .mysql_state import Findings, Keyless, Members, Want
+from .mysql_state import Findings, Keyless, Members, Upgrade, Want
 
 # No failover waits for the controller, and a login on a busy node takes seconds.
 STATUS_SECONDS = 10
 PROVISION_SECONDS = 30
 # Between two comparisons of the users' passwords with their Secrets.
 PASSWORDS_SECONDS = 20
+TABLES = 'tables for the upgrade'
 DATABASES = 'select coalesce(json_arrayagg(schema_name), json_array()) from information_schema.schemata'
 
 
@@ -73,7 +74,7 @@ class Engine(decision.Decisions):
             'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': (marker or {}).get('data'),
             'orphaned_marker': orphaned, 'claims': claimed(self.namespace, want['claims']) if may_bootstrap else {},
             'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(self.namespace, want['name'], self._watches),
-            **self.keyless_tables(), 'unchecked': dict(self.unchecked),
+            **self.keyless_tables(), **self.upgrade(members), 'unchecked': dict(self.unchecked),
         }
 
     @contextlib.contextmanager
@@ -109,8 +110,16 @@ class Engine(decision.Decisions):
             self.keyless.search(self.as_provisioner, [database['name'] for database in provisionable(self.want)])
         return {'empty_keyless': self.keyless.empty[:TABLES_PER_STEP], 'other_keyless': self.keyless.others}
 
-    def as_provisioner(self, statements: str) -> str:
-        return self.session(self.primary_host(self.want), 'provisioner').line(statements, STATUS_SECONDS)
+    def upgrade(self, members: Members) -> Upgrade:
+        self.unchecked.pop(TABLES, None)
+        if not upgrade_check.is_due(self.want, members):
+            return {}
+        with self.checking(TABLES):
+            return {'hashing_tables': json.loads(self.as_provisioner(upgrade_check.SEARCH, PROVISION_SECONDS))}
+        return {'hashing_tables': None}
+
+    def as_provisioner(self, statements: str, seconds: int = STATUS_SECONDS) -> str:
+        return self.session(self.primary_host(self.want), 'provisioner').line(statements, seconds)
 
     def primary_host(self, want: Want) -> str:
         if self.leader is None:

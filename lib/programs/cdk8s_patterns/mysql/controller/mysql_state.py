@@ -7,6 +7,8 @@ from ..member_status import Status
 
 
 class WantOptions(TypedDict, total=False):
+    # That of the declared version, such as 9.7.
+    series: str
     withoutTls: list[str]
     # Whether tables without a key get one (keyless_tables.py).
     addsKeys: bool
@@ -33,7 +35,13 @@ class Keyless(TypedDict, total=False):
     other_keyless: list[str]
 
 
-class Findings(Keyless):
+class Upgrade(TypedDict, total=False):
+    """Only before an upgrade: the definitions that prevent it, or None if the search has failed (upgrade_check.py)."""
+
+    hashing_tables: Optional[list[str]]
+
+
+class Findings(Keyless, Upgrade):
     """What the engine observes."""
 
     members: Members

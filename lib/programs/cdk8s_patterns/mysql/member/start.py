@@ -14,7 +14,7 @@ from typing import Optional
 from ...common import logger
 from ...engine.member import password_rotation, signals, supervise, volume_lock
 from .. import group, sql
-from . import accounts, restore_request, settings, shutdown, time_zones
+from . import accounts, classic_hashing, restore_request, settings, shutdown, time_zones
 from .disk_space import DiskWatch
 
 DATA = '/data/mysql'
@@ -54,7 +54,8 @@ def remove_stale_files() -> None:
 def write_statements(config: Path) -> None:
     passwords = {key: os.environ[variable] for variable, key in accounts.VARIABLES.items()}
     zone = settings.options(config).get('default_time_zone')
-    additional = [*time_zones.statements(time_zones.read()), *(['SET GLOBAL time_zone = ' + sql.quoted(zone)] if zone else [])]
+    additional = [*classic_hashing.STATEMENTS, *time_zones.statements(time_zones.read()),
+                  *(['SET GLOBAL time_zone = ' + sql.quoted(zone)] if zone else [])]
     with open(STATEMENTS, 'w', encoding='utf-8', opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
         file.write(accounts.statements(passwords, additional))
 

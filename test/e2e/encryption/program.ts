@@ -13,6 +13,8 @@ export interface Variant {
   readonly isOld?: boolean;
   /** The prefix of backups. */
   readonly prefix?: string;
+  /** Whether a second database is restored from these backups. */
+  readonly hasCopy?: boolean;
   /** An expression for `tls`. */
   readonly tls?: string;
   /** The variables of the writers beside `DATABASE_URL`. */
@@ -20,7 +22,7 @@ export interface Variant {
 }
 
 /** A database with a pooler, and a writer for each. */
-export function synth({ isOld, prefix, tls, env }: Variant): string {
+export function synth({ isOld, prefix, hasCopy, tls, env }: Variant): string {
   const program = `const { Chart, Size } = require('cdk8s'), lib = require('./lib');
     const store = require('./test/e2e/helpers/object-store');
     const app = new lib.PatternApp();
@@ -32,6 +34,15 @@ export function synth({ isOld, prefix, tls, env }: Variant): string {
       pooler: { replicas: 1, resources: { cpu: '20m' } },
       backup: ${prefix && `{ store: store.backupStore('${prefix}'), passphrase: store.STORE_SECRET }`},
     });
+    if (${hasCopy}) {
+      new lib.ReplicatedDatabase(chart, 'copy', {
+        engine: lib.DatabaseEngine.postgresql({ version: lib.PostgresVersion.V18 }),
+        storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' }, databases: [{ name: 'orders' }],
+        restoreFrom: {
+          store: store.backupStore('${prefix}'), passphrase: store.STORE_SECRET, path: '${NAMESPACE}/orders',
+        },
+      });
+    }
     for (const [name, target] of Object.entries({ direct: orders, pooled: orders.pooled('orders') })) {
       new lib.Worker(chart, name, {
         image: 'ghcr.io/cdk8s-patterns/shop-api:1.0.0', command: ['node', '/writer.js'], replicas: 1,
@@ -45,8 +56,8 @@ export function synth({ isOld, prefix, tls, env }: Variant): string {
   return isOld ? inRelease(WITHOUT_TLS, run) : run(join(__dirname, '../../..'));
 }
 
-export const sql = async (query: string): Promise<string> =>
-  (await exec('service/orders-primary', ['psql', '-Atc', query, 'orders'])).trim();
+export const sql = async (query: string, server = 'orders'): Promise<string> =>
+  (await exec(`service/${server}-primary`, ['psql', '-Atc', query, 'orders'])).trim();
 
 /** Waits until all pods run their current template, and the controller has nothing left to do. */
 export const settled = () => waitFor('the rollout', ROLLED_SECONDS, async () => {

@@ -4,14 +4,11 @@
 """
 PROCEDURE = 'mysql.cdk8s_patterns_install'
 # The statement fails if the component is installed, and with 8.4. Outside a procedure, that would end the init file.
-STATEMENTS = (
-    'DROP PROCEDURE IF EXISTS ' + PROCEDURE,
-    """DELIMITER $$
+INSTALL = """DELIMITER $$
 CREATE PROCEDURE {0}() BEGIN
   DECLARE CONTINUE HANDLER FOR SQLEXCEPTION DO 0;
   INSTALL COMPONENT 'file://component_classic_hashing';
 END$$
 DELIMITER ;
-CALL {0}()""".format(PROCEDURE),
-    'DROP PROCEDURE ' + PROCEDURE,
-)
+CALL {0}()""".format(PROCEDURE)
+STATEMENTS = ('DROP PROCEDURE IF EXISTS ' + PROCEDURE, INSTALL, 'DROP PROCEDURE ' + PROCEDURE)

@@ -4,6 +4,8 @@ import { OUTSIDE, exec, kubectl, list } from '../helpers/cluster';
 
 const SNIFFER = ['python3', '-c', readFileSync(join(__dirname, 'sniffer.py'), 'utf8')];
 const IMAGE = 'docker.io/library/python:3.13.18-alpine3.24';
+/** Each text takes one pass over the packets. */
+const SEARCH_SECONDS = 300;
 
 export const sum = (numbers: number[]): number => numbers.reduce((a, b) => a + b, 0);
 
@@ -22,7 +24,7 @@ export async function capture(ports: number[]) {
   await kubectl(['wait', '-n', OUTSIDE, '--for=condition=Ready', 'pods', '--all']);
   return async (texts: string[]): Promise<{ bytes: number; found: number[] }> => {
     const results = await Promise.all(nodes.map(async (pod) =>
-      JSON.parse(await exec(pod, [...SNIFFER, 'find', ...texts], { namespace: OUTSIDE }))));
+      JSON.parse(await exec(pod, [...SNIFFER, 'find', ...texts], { namespace: OUTSIDE, seconds: SEARCH_SECONDS }))));
     const found = texts.map((_, i) => sum(results.map((one) => one.found[i])));
     return { bytes: sum(results.map(({ bytes }) => bytes)), found };
   };

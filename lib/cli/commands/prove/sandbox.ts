@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { ClusterReader, resourceOf } from '../../cluster';
+import { ClusterReader, namespaceCalled, resourceOf } from '../../cluster';
 import { Instance, partOf } from '../../databases';
 import { KubectlCall, Waiting } from '../../system';
 import { InputError } from '../../terminal';
@@ -35,7 +35,7 @@ export class Sandbox {
   /** Creates the namespace, or locks an existing one. Changes nothing if it isn't empty, or if its volumes couldn't be deleted. */
   public async open(): Promise<void> {
     const { cluster, namespace: name } = this;
-    const exists = (await cluster.find([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }])).length > 0;
+    const exists = (await cluster.find([namespaceCalled(name)])).length > 0;
     const content = exists ? await this.content() : [];
     if (content.length > 0) {
       throw new InputError(`the namespace '${name}' isn't empty, it has ${abridged(content)}: name a new one, or leave --namespace out`);

@@ -20,7 +20,7 @@ jobs:
     env:
       KUBECONFIG: /tmp/kubeconfig
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: ./.github/actions/kind
       - run: .ci/smoke ${{ matrix.target }}

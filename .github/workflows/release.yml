@@ -11,21 +11,21 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26, package-manager-cache: false }
       - name: Check that package.json and CHANGELOG.md have the version of the tag
         run: |
           test "v$(node -p 'require("./package.json").version')" = "$GITHUB_REF_NAME"
           grep -F "## [${GITHUB_REF_NAME#v}] - 20" CHANGELOG.md
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with: { python-version: '3.15' }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: '1.27', cache: false }
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster --release
       - run: npm run test:outdated
@@ -37,10 +37,10 @@ jobs:
           cp packages/js/*.tgz packages/python/* build/sbom.cdx.json build/THIRD-PARTY-LICENSES.txt packages/files
           find packages/java -name '*.jar' -exec cp {} packages/files \;
           tar -czf packages/files/cdk8s-patterns-go.tar.gz -C packages/go .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: packages, path: packages }
       - run: SITE_BASE="/${GITHUB_REPOSITORY#*/}/" npm --prefix docs/site run build
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with: { path: docs/site/.vitepress/dist }
 
   public-images:
@@ -52,11 +52,11 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: write, id-token: write, attestations: write }
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: packages }
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest@v4
         with: { subject-path: files/* }
-      - uses: actions/attest-sbom@v3
+      - uses: actions/attest@v4
         with: { subject-path: files/cdk8s*, sbom-path: files/sbom.cdx.json }
       - run: gh release create "$GITHUB_REF_NAME" files/* --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes
         env:
@@ -68,9 +68,9 @@ jobs:
     environment: release
     permissions: { id-token: write }
     steps:
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26, registry-url: 'https://registry.npmjs.org' }
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: packages }
       # the first version is published by hand: npm takes a trusted publisher only for a package that exists
       - run: |
@@ -83,7 +83,7 @@ jobs:
     environment: release
     permissions: { id-token: write }
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: packages }
       - uses: pypa/gh-action-pypi-publish@release/v1
         with: { packages-dir: python, attestations: true }
@@ -93,7 +93,7 @@ jobs:
     runs-on: ubuntu-24.04
     environment: release
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: packages, path: dist }
       - run: npx --yes --package "$PUBLIB" publib-maven
         env:
@@ -108,7 +108,7 @@ jobs:
     runs-on: ubuntu-24.04
     environment: release
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: packages, path: dist }
       - run: npx --yes --package "$PUBLIB" publib-golang
         env:
@@ -122,4 +122,4 @@ jobs:
     environment: github-pages
     permissions: { pages: write, id-token: write }
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5

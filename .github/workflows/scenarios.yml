@@ -17,13 +17,13 @@ jobs:
     env:
       KUBECONFIG: /tmp/kubeconfig
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: ./.github/actions/kind
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: echo '{}' > test/e2e/record.json && .ci/suite --shard ${{ matrix.shard }}/${{ strategy.job-total }}
         timeout-minutes: 300
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}

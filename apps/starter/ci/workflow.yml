@@ -33,9 +33,9 @@ jobs:
     if: github.event_name != 'schedule' && github.event.action != 'closed'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 2, persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26, package-manager-cache: false }
       - run: npm ci && npm test
       - name: Plan the change of production
@@ -54,7 +54,7 @@ jobs:
     environment: ${{ github.event_name == 'push' && 'production' || 'preview' }}
     permissions: { contents: read, pull-requests: read, packages: write }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - name: Refuse to repeat the run of an older commit
         if: github.event_name == 'push' && github.run_attempt > 1
@@ -68,17 +68,17 @@ jobs:
           NUMBER: ${{ github.event.number }}
           COMMIT: ${{ github.event.pull_request.head.sha }}
         run: test "$(gh api "repos/$GITHUB_REPOSITORY/pulls/$NUMBER" --jq '.state + " " + .head.sha')" = "open $COMMIT"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26, package-manager-cache: false }
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: registry.example.com
           username: ${{ secrets.REGISTRY_USERNAME }}
           password: ${{ secrets.REGISTRY_PASSWORD }}
       - id: build
-        uses: docker/build-push-action@v6
+        uses: docker/build-push-action@v7
         with:
           context: .
           platforms: ${{ env.PLATFORM }}

@@ -1,3 +1,4 @@
+import json
 import unittest
 
 from cdk8s_patterns.mysql.controller import engine, upgrade_check
@@ -19,6 +20,10 @@ class UpgradeCheck(unittest.TestCase):
         [(reason, holds, message)] = problems('9.7', ['8.4.13'], lambda *_: '["shop.users.hash"]')
         self.assertEqual(('UpgradeRefused', True), (reason, holds))
         self.assertIn('use SHA2() in shop.users.hash', message)
+
+    def test_the_tables_that_are_not_named_are_counted(self):
+        [(_, _, message)] = problems('9.7', ['8.4.13'], lambda *_: json.dumps(list('abcdefghijkl')))
+        self.assertIn('i, j and 2 more, or declare', message)
 
     def test_other_tables_hold_nothing(self):
         self.assertEqual([], problems('9.7', ['8.4.13', '9.7.4'], lambda *_: '[]'))

@@ -39,5 +39,6 @@ def problems(want: Want, seen: Seen) -> List[Problem]:
         return [Problem('UpgradeUnchecked', 'the upgrade waits for the check of the tables', holds_rollout=True)]
     message = ('MySQL %s doesn\'t start with MD5() or SHA1() in a generated column, a default, an index or a check '
                'constraint: use SHA2() in %s, or declare the previous version again')
-    listed = ', '.join(sorted(names)[:MAX_NAMES])
+    more = ' and %d more' % (len(names) - MAX_NAMES) if len(names) > MAX_NAMES else ''
+    listed = ', '.join(sorted(names)[:MAX_NAMES]) + more
     return [Problem('UpgradeRefused', message % (want['series'], listed), holds_rollout=True)] if names else []

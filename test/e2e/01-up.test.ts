@@ -1,5 +1,5 @@
 // @engines all
-// @smoke
+// @level smoke
 import { statusesOf } from '../../lib/cli/progress/diagnosis';
 import { UP } from './helpers/time-budgets';
 import { exec, get, list } from './helpers/cluster';

@@ -1,5 +1,5 @@
 // @engines all
-// @smoke
+// @level smoke
 import type { TimeBudget } from './helpers/time-budgets';
 import { KubeObject, get, sleep, waitFor } from './helpers/cluster';
 import { engine, replaced, settled } from './helpers/engine';

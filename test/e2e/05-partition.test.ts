@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { PARTITION_SECONDS } from './helpers/time-budgets';
 import { sleep } from './helpers/cluster';
 import { engine, settled } from './helpers/engine';

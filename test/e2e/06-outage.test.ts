@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { OUTAGE_BUDGET } from './helpers/time-budgets';
 import { apply, kubectl, waitFor } from './helpers/cluster';
 import { MEMBERS, engine, memberName, memberPods, noPods, replaced, scale, settled } from './helpers/engine';

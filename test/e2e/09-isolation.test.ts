@@ -1,5 +1,5 @@
 // @engines all
-// @smoke
+// @level smoke
 import { OUTSIDE } from './helpers/cluster';
 import { LISTENER, Endpoints, allOpen, expectBlocked, reach } from './helpers/reachability';
 import { engine, memberHost, memberName, settled } from './helpers/engine';

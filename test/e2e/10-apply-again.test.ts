@@ -1,5 +1,5 @@
 // @engines all
-// @smoke
+// @level smoke
 import { changedObjects } from './helpers/apply-output';
 import { KubeObject, apply, kubectl, tryKubectl } from './helpers/cluster';
 import { engine, memberPods, restore } from './helpers/engine';

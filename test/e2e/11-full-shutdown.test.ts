@@ -1,5 +1,5 @@
 // @engines all
-// @smoke
+// @level smoke
 import { REJOINED } from './helpers/time-budgets';
 import { underBusyLoad } from './helpers/busy-nodes';
 import { FullStop, Stop, WRITABLE, deleted, expectRejoined, scaled, stopAll } from './helpers/full-shutdown';

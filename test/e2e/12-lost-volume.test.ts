@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { LOST_VOLUME } from './helpers/time-budgets';
 import { Kill, KillResult, expectConfirmationNeeded, expectRecovery, killAll, standbysFirst, allAtOnce } from './helpers/kill-all';
 import { underBusyLoad } from './helpers/busy-nodes';

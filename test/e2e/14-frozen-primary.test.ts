@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { CATCHES_UP, FROZEN_SECONDS } from './helpers/time-budgets';
 import { KubeObject, list, sleep, waitFor } from './helpers/cluster';
 import { MEMBERS, SELECTOR, engine, memberPods, settled } from './helpers/engine';

@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { CATCHES_UP, OUTAGE_BUDGET, NO_PAUSE } from './helpers/time-budgets';
 import { start } from './helpers/start-app';
 import { list, resetNamespaces, sleep, waitFor } from './helpers/cluster';

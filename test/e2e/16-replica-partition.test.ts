@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { CATCHES_UP, PARTITION_SECONDS, UNREADY, NO_PAUSE } from './helpers/time-budgets';
 import { partitionReplica, expectNoPause } from './helpers/replica-partition';
 import { withFeatures } from './helpers/cluster-program';

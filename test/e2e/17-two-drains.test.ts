@@ -1,4 +1,5 @@
 // @engines main
+// @level round
 import { drain } from './helpers/drain';
 import { engine, memberPods, rollout, settled } from './helpers/engine';
 import { uncordon } from './helpers/faults';

@@ -1,5 +1,6 @@
 // @engines main
 // @needs api-server
+// @level(postgresql-18) round
 import { API_OUTAGE_SECONDS, NO_PAUSE } from './helpers/time-budgets';
 import { NO_API_STOP, canStopApiServer } from './helpers/api-server';
 import { rowSummary } from './helpers/ledger';

@@ -1,4 +1,5 @@
 // @engines main
+// @level(postgresql-18) round
 import type { TimeBudget } from './helpers/time-budgets';
 import { KubeObject } from './helpers/cluster';
 import { engine } from './helpers/engine';

@@ -1,5 +1,6 @@
 // @engines main
 // @needs power
+// @level round
 import { POWER_FAILURE } from './helpers/time-budgets';
 import { restartApp } from './helpers/start-app';
 import { MEMBERS, memberPods, settled } from './helpers/engine';

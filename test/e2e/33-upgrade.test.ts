@@ -1,4 +1,5 @@
 // @engines main postgresql-17
+// @level round
 import { apply, get, list, resetNamespaces, sleep } from './helpers/cluster';
 import { engine, memberPods, restore, rollout } from './helpers/engine';
 import { Ledger } from './helpers/ledger';

@@ -1,6 +1,7 @@
 // @engines mysql-8.4 rabbitmq-4.2
 // @needs(mysql-8.4) mysql-9.7
 // @needs(rabbitmq-4.2) rabbitmq-4.3
+// @level round
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { apply, exec, sleep } from './helpers/cluster';

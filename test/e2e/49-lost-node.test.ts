@@ -1,5 +1,6 @@
 // @engines main
 // @needs kubelet
+// @level round
 import { engine, settled } from './helpers/engine';
 import { Ledger, rowSummary } from './helpers/ledger';
 import { CAN_LOSE_NODE, loseNodeOf } from './helpers/lost-node';

@@ -11,7 +11,7 @@ jest.mock('../e2e/helpers/faults', () => ({}));
 jest.mock('../e2e/helpers/shared-app', () => ({}));
 jest.mock('../e2e/helpers/policy', () => ({ removePolicy: () => Promise.reject(new Error('connection refused')) }));
 
-const RUN: Run = { name: 'unit test', target: 'nats-2.15', file: 'x.test.ts', needs: ['s3'], isSmoke: false };
+const RUN: Run = { name: 'unit test', target: 'nats-2.15', file: 'x.test.ts', needs: ['s3'], level: 'round' };
 
 const exitWith = (status: number) => jest.mocked(spawnSync).mockReturnValue({ status, stdout: '' } as any);
 

@@ -6,7 +6,7 @@ import { obstacles } from '../e2e/runner/release';
 
 const ALL = plan();
 const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c' };
-const [ORDINARY, SMOKE, UPGRADE] = ['mysql-9.7 06-outage', 'mysql-9.7 01-up', 'mysql-9.7 33-upgrade'];
+const [ORDINARY, SMOKE, UPGRADE] = ['mysql-9.7 07-update', 'mysql-9.7 01-up', 'mysql-9.7 33-upgrade'];
 const CANDIDATE = { previous: 'last', isCurrent: (_: unknown, commit: string) => commit === 'c' };
 
 test.each([
@@ -29,11 +29,11 @@ test.each([
   expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
 });
 
-test('a release needs the start of each series with a stand-in, the project of init, and each upgrade', () => {
+test('a release needs the start of each series with a stand-in, the project of init, and the round', () => {
   const missing = obstacles(ALL, {}, CANDIDATE).map((line) => line.replace(/^never run +/, ''));
 
-  expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up', 'postgresql-18 starter/production',
-    'postgresql-18 tasks/run', 'postgresql-18 bad-day/undo',
+  expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up', 'mysql-9.7 06-outage',
+    'postgresql-18 starter/production', 'postgresql-18 tasks/run', 'postgresql-18 bad-day/undo',
     ...['postgresql-18', 'mysql-9.7', 'rabbitmq-4.3', 'valkey-9.1'].map((target) => `${target} 33-upgrade`)]));
   expect(missing.filter((name) => name === ORDINARY || name.startsWith('rabbitmq-4.4'))).toEqual([]);
 });

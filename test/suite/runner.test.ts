@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
 import { copyCheckout, filesOf } from '../e2e/runner/copy-checkout';
 import { comparedWith, originOf, timesOfCommits } from '../e2e/runner/origin';
@@ -114,7 +114,7 @@ describe('a round', () => {
   test('starts nothing that doesn\'t fit or lacks a need', async () => {
     const long = { ...PASSED, seconds: 900 };
     const results = { first: PASSED, long, unprovided: PASSED, second: PASSED, late: PASSED };
-    const failed = { ...FAILED, seconds: 200, commit: 'd', unexplained: ['d: loses no row'] };
+    const failed = { ...FAILED, seconds: 200, level: 'smoke', commit: 'd', unexplained: ['d: loses no row'] };
 
     expect(await roundOf(results, 450, () => FAILED)).toEqual(['long', 'late']);
     expect(results).toEqual({ first: failed, long, unprovided: PASSED, second: failed, late: PASSED });
@@ -173,6 +173,21 @@ const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com comm
   expect(comparedWith(cwd)(ALL.find((run) => run.name.endsWith('mutation/fence'))!, 'HEAD~')).toBe(expected);
 }));
 
+(IS_CHECKOUT ? test : test.skip).each([
+  ['lib/cli/help.ts', 'a', [false, true, true]],
+  ['lib/replicated/pooler/pooler.ts', 'a', [false, true, false]],
+  ['CHANGELOG.md', '## [2.0.0]', [true, false, true]],
+  ['test/e2e/05-partition.test.ts', 'a', [true, false, true]],
+])('after %s gets %j, the results of the three levels are current: %j', (name, text, expected) => inFolder((cwd) => {
+  const first = `git init && echo '## [1.0.0]' > CHANGELOG.md && ${COMMIT} First`;
+  const change = `mkdir -p ${dirname(name)} && echo '${text}' > ${name} && ${COMMIT} Change`;
+  spawnSync(`${first} && ${change}`, { cwd, shell: true });
+  const runs = ['01-up', '05-partition', 'pooler/76-pooler']
+    .map((file) => ALL.find((run) => run.name === `postgresql-18 ${file}`)!);
+
+  expect(runs.map((run) => comparedWith(cwd)(run, 'HEAD~'))).toEqual(expected);
+}));
+
 (IS_CHECKOUT ? test : test.skip)('a result is as old as its commit', () => inFolder((cwd) => {
   const env = { ...process.env, GIT_COMMITTER_DATE: '@1800000000 +0000' };
   spawnSync(`git init && echo '## [1.0.0]' > CHANGELOG.md && ${COMMIT} First`, { cwd, env, shell: true });
@@ -182,10 +197,10 @@ const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com comm
 }));
 
 (IS_CHECKOUT ? test : test.skip).each(['lib/engines/mysql', 'lib/programs/cdk8s_patterns/mysql'])(
-  'a change in %s outdates only the results that can have started MySQL', (folder) => inFolder((cwd) => {
+  'a change in %s outdates only the results that are about MySQL', (folder) => inFolder((cwd) => {
     const change = `echo >> ${folder}/a && ${COMMIT} Change`;
     spawnSync(`git init && mkdir -p ${folder} && ${change} && ${change}`, { cwd, shell: true });
-    const names = ['mysql-8.4 01-up', 'postgresql-18 starter/production', 'postgresql-18 01-up', 'valkey-9.1 01-up'];
+    const names = ['mysql-8.4 01-up', 'mysql-9.7 mysql/52-users', 'postgresql-18 01-up', 'valkey-9.1 01-up'];
 
     expect(names.map((name) => comparedWith(cwd)(ALL.find((run) => run.name === name)!, 'HEAD~')))
       .toEqual([false, false, true, true]);

@@ -1,10 +1,11 @@
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { TARGETS, declarationOf } from '../e2e/runner/declaration';
 import { listing } from '../e2e/runner/listing';
 import { BENCHMARKS, ROOT, plan, sourceOf, variablesOf } from '../e2e/runner/plan';
-import { select, shardOf } from '../e2e/runner/select';
+import { ofLevels, select, shardOf } from '../e2e/runner/select';
+import { SUBJECTS, subjectOf } from '../e2e/runner/subjects';
 
 const ALL = plan();
 
@@ -52,6 +53,30 @@ describe('the declaration of a file', () => {
 
   test('names the scenarios that it proves if it is a mutation, and only then', () => {
     expect(ALL.filter(({ file, mutates }) => file.includes('mutation/') !== (mutates.length > 0))).toEqual([]);
+  });
+});
+
+describe('the level of a file', () => {
+  test('can differ for one series, and is its subject by default', () => {
+    const { levelOf } = declarationOf('x', '// @engines main\n// @level(valkey-9.1) round');
+
+    expect(['valkey-9.1', 'mysql-9.7'].map(levelOf)).toEqual(['round', 'subject']);
+  });
+
+  test('must be a known one', () => {
+    expect(() => declarationOf('x', '// @engines main\n// @level night').levelOf('mysql-9.7')).toThrow('unknown level');
+    expect(() => ofLevels(ALL, 'smoke,night')).toThrow('--level must have some of smoke, round, subject');
+  });
+
+  test('selects it', () => {
+    expect(new Set(ofLevels(ALL, 'smoke,round').map(({ level }) => level))).toEqual(new Set(['smoke', 'round']));
+  });
+
+  test('outside of the round comes with a subject that exists', () => {
+    const paths = SUBJECTS.flatMap(([, subject]) => subject);
+
+    expect(ofLevels(ALL, 'subject').filter((run) => subjectOf(run).length === 0).map(({ name }) => name)).toEqual([]);
+    expect(paths.filter((path) => globSync(`${path}*`, { cwd: ROOT }).length === 0)).toEqual([]);
   });
 });
 

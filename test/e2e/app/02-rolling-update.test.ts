@@ -1,6 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
-// @smoke
+// @level smoke
 import { get, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
 import { restore, rollout } from '../helpers/engine';
 import { print, scenario } from '../helpers/scenario';

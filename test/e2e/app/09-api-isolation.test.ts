@@ -1,6 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
-// @smoke
+// @level smoke
 import { NAMESPACE, OUTSIDE, get, isReady, list } from '../helpers/cluster';
 import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
 import { settled } from '../helpers/engine';

@@ -1,6 +1,7 @@
 // @engines main
 // @needs(postgresql-18) readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { HostSpread } from '../../../lib';
 import { apply, resetNamespaces } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';

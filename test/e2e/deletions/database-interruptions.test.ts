@@ -1,6 +1,7 @@
 // @engines postgresql-18 mysql-9.7
 // @needs s3
 // @set-up real/set-up.ts
+// @level round
 import { apply, exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, memberName, settled } from '../helpers/engine';

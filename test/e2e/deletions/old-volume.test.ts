@@ -1,5 +1,6 @@
 // @engines main
 // @set-up real/set-up.ts
+// @level round
 import { KubeObject, apply, exec, get, kubectl, sleep } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { MEMBERS, engine, memberName, noPods, scale, settled, switchOver } from '../helpers/engine';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @set-up real/set-up.ts
+// @level round
 import { apply, waitFor } from '../helpers/cluster';
 import { withoutController } from '../helpers/controller-outage';
 import { MEMBERS, settled, switchOver } from '../helpers/engine';

@@ -1,5 +1,6 @@
 // @engines rabbitmq-4.3
 // @set-up real/set-up.ts
+// @level round
 import { apply, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { settled } from '../helpers/engine';
 import { scenario } from '../helpers/scenario';

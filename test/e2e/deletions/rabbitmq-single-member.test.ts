@@ -1,5 +1,6 @@
 // @engines rabbitmq-4.3
 // @set-up real/set-up.ts
+// @level round
 import { RabbitmqRemoval } from '../../../lib';
 import { apply, get, isReady, kubectl, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { scenario } from '../helpers/scenario';

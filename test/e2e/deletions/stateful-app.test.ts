@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { Chart, Size } from 'cdk8s';
 import { Health, StatefulApp, StatefulAppProps, Volume } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';

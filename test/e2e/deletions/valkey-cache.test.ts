@@ -1,5 +1,6 @@
 // @engines valkey-9.1
 // @set-up real/set-up.ts
+// @level round
 import { ValkeyPurpose } from '../../../lib';
 import { apply, exec, get, waitFor } from '../helpers/cluster';
 import { engine, memberName, settled } from '../helpers/engine';

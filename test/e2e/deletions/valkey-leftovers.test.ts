@@ -1,5 +1,6 @@
 // @engines valkey-9.1
 // @set-up real/set-up.ts
+// @level round
 import { exec, kubectl, resetNamespaces } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { memberName, settled } from '../helpers/engine';

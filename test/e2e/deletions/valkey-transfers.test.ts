@@ -1,6 +1,7 @@
 // @engines valkey-9.1
 // @needs s3
 // @set-up real/set-up.ts
+// @level round
 import { apply, exec, kubectl, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { memberName, settled } from '../helpers/engine';

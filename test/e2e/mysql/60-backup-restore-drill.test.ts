@@ -1,5 +1,6 @@
 // @engines mysql-9.7
 // @needs s3
+// @level round
 import { RecoveryTarget } from '../../../lib';
 import { apply, kubectl, resetNamespaces } from '../helpers/cluster';
 import { settled } from '../helpers/engine';

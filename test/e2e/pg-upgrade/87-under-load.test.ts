@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { apply, exec, resetNamespaces } from '../helpers/cluster';
 import { settled } from '../helpers/engine';
 import { runOperation } from '../helpers/operation';

@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { apply, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { SELECTOR, memberPods } from '../helpers/engine';
 import { deleteByForce } from '../helpers/faults';

@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs s3 test/e2e/pooler/pgbouncer.image readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { AppSecret, PoolMode, PostgresVersion, ServerTls } from '../../../lib';
 import { decoded, entries } from '../helpers/accounts';
 import { putCertificate } from '../helpers/certificates';

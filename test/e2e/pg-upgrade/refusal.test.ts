@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 // @set-up real/set-up.ts
+// @level round
 import { apply, get, resetNamespaces, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { scenario } from '../helpers/scenario';

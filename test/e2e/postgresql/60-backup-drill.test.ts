@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs s3 prometheus readme postgresql-17
+// @level round
 import { encoded, patch, remountSecrets } from '../helpers/accounts';
 import { apply, exec, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { backupCommand } from '../helpers/backup-commands';

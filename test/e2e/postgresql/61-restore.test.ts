@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs s3 readme postgresql-17
+// @level round
 import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
 import { apply, exec, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { settled } from '../helpers/engine';

@@ -1,5 +1,6 @@
 // @engines rabbitmq-4.3
 // @needs s3
+// @level round
 import { MessageBrokerProps, RecoveryTarget } from '../../../lib';
 import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
 import { memberName } from '../helpers/engine';

@@ -11,7 +11,7 @@ import {
 } from './record';
 import { isRequired, obstacles } from './release';
 import { due, round } from './round';
-import { select, shardOf } from './select';
+import { ofLevels, select, shardOf } from './select';
 import { summaryOf } from './summary';
 
 const [ALL, isCurrent] = [plan(), comparedWith()];
@@ -19,8 +19,10 @@ const [ALL, isCurrent] = [plan(), comparedWith()];
 /** Returns whether nothing is due or flaky. */
 function printStatus(runs: Run[], results: Results): boolean {
   const states = runs.map((run) => stateOf(results[run.name], (commit) => isCurrent(run, commit)));
-  runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
+  runs.forEach(({ name, level }, index) => console.log(`${states[index].padEnd(15)}${level.padEnd(9)}${name}`));
   console.log(`\n${summaryOf(runs, results)}\n`);
+  const seconds = runs.reduce((sum, { name }) => sum + (results[name]?.seconds ?? 0), 0);
+  console.log(`these results took ${(seconds / 3600).toFixed(1)} hours`);
   console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
   return due(runs, results, isCurrent).length === 0 && !states.includes('flaky');
 }
@@ -65,15 +67,15 @@ async function main(): Promise<boolean> {
     options: {
       minutes: { type: 'string' },
       shard: { type: 'string' },
+      level: { type: 'string' },
       cause: { type: 'string' },
       again: { type: 'boolean' },
-      smoke: { type: 'boolean' },
       status: { type: 'boolean' },
       release: { type: 'boolean' },
       list: { type: 'boolean' },
     },
   });
-  const runs = shardOf(select(ALL.filter((run) => run.isSmoke || !values.smoke), positionals), values.shard);
+  const runs = shardOf(select(ofLevels(ALL, values.level), positionals), values.shard);
   if (values.list) {
     await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
     return true;
@@ -90,7 +92,7 @@ async function main(): Promise<boolean> {
   if (values.status) return printStatus(runs, results);
   runs.filter(({ name }) => stateOf(results[name]) === 'flaky')
     .forEach(({ name }) => console.log(`${name} is flaky until you name the cause of its failure with --cause`));
-  return runAll(values.again ? runs : due(runs, results, isCurrent, timesOfCommits()), minutes);
+  return runAll(due(runs, results, values.again ? () => false : isCurrent, timesOfCommits()), minutes);
 }
 
 main().then((isFine) => process.exit(isFine ? 0 : 1), (error: Error) => {

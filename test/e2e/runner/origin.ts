@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ROOT, Run } from './plan';
+import { subjectOf } from './subjects';
 
 /** What the runner itself writes is no change of the tree. */
 const RECORD = 'test/e2e/record.json';
@@ -26,6 +27,9 @@ export interface Origin {
   readonly settings?: string[];
 }
 
+const versionIn = (changelog: string): string | undefined => /^## \[(.+?)\]/m.exec(changelog)?.[1];
+const versionOf = (checkout: string): string => versionIn(readFileSync(join(checkout, 'CHANGELOG.md'), 'utf8'))!;
+
 export const isUncommitted = ({ commit }: Origin): boolean => commit.endsWith('-dirty');
 
 export function originOf(checkout = ROOT, env = process.env): Origin {
@@ -34,39 +38,44 @@ export function originOf(checkout = ROOT, env = process.env): Origin {
   const settings = Object.keys(env).filter((name) => SETTINGS.test(name)).sort()
     .map((name) => `${name}=${name === 'E2E_CLI' ? basename(env[name]!) : env[name]}`);
   return {
-    version: /^## \[(.+?)\]/m.exec(readFileSync(join(checkout, 'CHANGELOG.md'), 'utf8'))![1],
+    version: versionOf(checkout),
     commit: `${git('rev-parse', '--short=8', 'HEAD')}${changes && '-dirty'}`,
     ...settings.length > 0 && { settings },
   };
 }
 
-/** Whether a run at this commit had the code that the checkout has now. */
+/** Whether the result of a run at this commit still holds for the checkout. */
 export type IsCurrent = (run: Run, commit: string) => boolean;
 
-/** Whether a changed file is of an engine that the run doesn't start. One with a set-up can start any. */
-function isOfOtherEngine(name: string, { target, setUp }: Run): boolean {
+/** Whether a changed file is of an engine that the run doesn't start. */
+function isOfOtherEngine(name: string, { target }: Run): boolean {
   const engine = OF_ENGINE.exec(name)?.[1];
   // RabbitMQ's example app has a PostgreSQL
   const started = target.startsWith('rabbitmq') ? `${target} postgresql` : target;
-  return engine !== undefined && !setUp && !started.includes(engine);
+  return engine !== undefined && !started.includes(engine);
+}
+
+/** Whether a change of this file makes the result of the run stale. */
+function matters(name: string, run: Run): boolean {
+  if (name === `test/e2e/${run.file}`) return true;
+  if (run.level === 'smoke') return CODE.test(name) && !isOfOtherEngine(name, run);
+  return run.level === 'subject' && subjectOf(run).some((path) => name.startsWith(path));
 }
 
 /**
- * Compares the code and the run's own file, or for a mutation the scenarios that it proves instead of the code.
- * A commit that git doesn't know, such as a `-dirty` one, isn't current.
+ * A result of the round is stale with the next version, and each other one after a change that matters. A commit that
+ * git doesn't know, such as a `-dirty` one, isn't current.
  */
 export function comparedWith(checkout = ROOT): IsCurrent {
-  const changes = new Map<string, string[] | undefined>();
+  const answers = new Map<string, string | undefined>();
+  const git = (...words: string[]): string | undefined => answers.getOrInsertComputed(words.join(' '), () => {
+    const { status, stdout } = spawnSync('git', words, { cwd: checkout, encoding: 'utf8' });
+    return status === 0 ? stdout : undefined;
+  });
   return (run, commit) => {
-    if (!changes.has(commit)) {
-      const { status, stdout } =
-        spawnSync('git', ['diff', '--name-only', '--no-renames', commit, '--'], { cwd: checkout, encoding: 'utf8' });
-      changes.set(commit, status === 0 ? stdout.split('\n') : undefined);
-    }
-    const own = [run.file, ...run.mutates].map((file) => `test/e2e/${file}`);
-    const matters = (name: string): boolean =>
-      own.includes(name) || (run.mutates.length === 0 && CODE.test(name) && !isOfOtherEngine(name, run));
-    return changes.get(commit)?.some(matters) === false;
+    const changes = git('diff', '--name-only', '--no-renames', commit, '--')?.split('\n');
+    if (changes === undefined || changes.some((name) => matters(name, run))) return false;
+    return run.level !== 'round' || versionIn(git('show', `${commit}:CHANGELOG.md`) ?? '') === versionOf(checkout);
   };
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { TARGETS, declarationOf } from './declaration';
+import { Level, TARGETS, declarationOf } from './declaration';
 
 export const ROOT = join(__dirname, '../../..');
 const E2E = join(ROOT, 'test/e2e');
@@ -18,7 +18,7 @@ export interface Run {
   readonly setUp?: string;
   /** Arguments for .ci/provide. */
   readonly needs: string[];
-  readonly isSmoke: boolean;
+  readonly level: Level;
   readonly mutates: string[];
 }
 
@@ -46,9 +46,10 @@ export function plan(folder = E2E): Run[] {
     return { file, path, ...declaration, place: declaration.setUp ? file : placeInSharedApp(file, source) };
   }).sort((a, b) => (a.place < b.place ? -1 : 1));
 
-  return TARGETS.flatMap((target) => files.flatMap(({ file, path, needs, setUp, isSmoke, mutates }) => {
+  return TARGETS.flatMap((target) => files.flatMap(({ file, path, needs, setUp, levelOf, mutates }) => {
     const name = `${target} ${path.replace('.test.ts', '')}`;
-    return needs.has(target) ? [{ name, target, file, setUp, needs: needs.get(target)!, isSmoke, mutates }] : [];
+    if (!needs.has(target)) return [];
+    return [{ name, target, file, setUp, needs: needs.get(target)!, level: levelOf(target), mutates }];
   }));
 }
 

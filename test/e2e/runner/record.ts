@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Pauses } from '../helpers/pause-log';
+import { Level } from './declaration';
 import { Origin } from './origin';
 import { ROOT, Run } from './plan';
 import { replaceFile } from './replace-file';
@@ -21,6 +22,8 @@ export interface Outcome {
 /** The latest result of a run. */
 export interface Result extends Outcome, Origin {
   readonly seconds: number;
+  /** The level that the file had when it ran. Results from before 0.7.0 have none. */
+  readonly level?: Level;
   /** The failures of this and of earlier runs whose cause isn't named, each with its commit. */
   readonly unexplained?: string[];
   /** The named causes of earlier failures. */

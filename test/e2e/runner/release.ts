@@ -12,13 +12,12 @@ export interface Candidate {
 /** With these settings, a file tests something other than this version with its defaults. */
 const SUBSTITUTES = /^E2E_(CLI|BEFORE|MEMBERS|\w+_IMAGE)=/;
 
-const REQUIRED_FILES = ['33-upgrade.test.ts', 'starter/production.test.ts', 'tasks/run.test.ts'];
-/** One engine shows that the command works. */
-const REQUIRED_RUN = 'postgresql-18 bad-day/undo';
+/** Outside of the round, these show that the command works. */
+const REQUIRED_RUNS = ['starter/production', 'tasks/run', 'bad-day/undo'].map((file) => `postgresql-18 ${file}`);
 
 /** RabbitMQ 4.4 has no stand-in, so only the workflows on kind can run it. */
-export const isRequired = ({ name, isSmoke, file, target }: Run): boolean =>
-  (isSmoke || REQUIRED_FILES.includes(file) || name === REQUIRED_RUN) && target !== 'rabbitmq-4.4';
+export const isRequired = ({ name, level, target }: Run): boolean =>
+  (level !== 'subject' || REQUIRED_RUNS.includes(name)) && target !== 'rabbitmq-4.4';
 
 function obstacle(run: Run, result: Result | undefined, { previous, isCurrent }: Candidate): string | undefined {
   if (result?.failed.length) return 'failed';

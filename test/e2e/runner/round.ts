@@ -54,7 +54,7 @@ export async function round(runs: Run[], seconds: number, outside: Surroundings)
     }
     const began = outside.now();
     const outcome = await outside.execute(run);
-    const measured = { seconds: Math.round(outside.now() - began), ...outside.origin };
+    const measured = { seconds: Math.round(outside.now() - began), level: run.level, ...outside.origin };
     const result = following(outside.recorded(run), { ...outcome, ...measured });
     obtained.push(result);
     outside.save(run, result);

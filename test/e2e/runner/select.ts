@@ -1,4 +1,4 @@
-import { TARGETS } from './declaration';
+import { LEVELS, TARGETS } from './declaration';
 import { Run } from './plan';
 
 const namesTarget = (word: string, target: string): boolean => target === word || target.startsWith(`${word}-`);
@@ -26,6 +26,15 @@ export function select(runs: Run[], words: string[]): Run[] {
     throw new Error(`nothing is selected by '${idle.join('\' and \'')}': .ci/suite --list shows the files and engines`);
   }
   return selected;
+}
+
+/** The runs of these levels, such as `smoke,round`. */
+export function ofLevels(runs: Run[], list = LEVELS.join()): Run[] {
+  const levels = list.split(',');
+  if (levels.some((word) => !LEVELS.some((level) => level === word))) {
+    throw new Error(`--level must have some of ${LEVELS.join(', ')}, got '${list}'`);
+  }
+  return runs.filter(({ level }) => levels.includes(level));
 }
 
 /** One of the equal parts of the runs, such as `2/8`. */

@@ -25,7 +25,7 @@ function main(folder: string): boolean {
   const { smoke, benchmarks, 'no-provide': isProvided, outputFile, ...forJest } = values;
   const { E2E_ENGINE, E2E_SERIES } = process.env;
   const engines = E2E_SERIES ? `${E2E_ENGINE ?? 'postgresql'}-${E2E_SERIES}` : E2E_ENGINE;
-  const planned = plan(benchmarks ? BENCHMARKS : undefined).filter((run) => run.isSmoke || !smoke);
+  const planned = plan(benchmarks ? BENCHMARKS : undefined).filter((run) => run.level === 'smoke' || !smoke);
   const selected = select(planned, [...positionals, ...engines ? [engines] : []]);
   if (outputFile && batchesOf(selected).length > 1) throw new Error('--outputFile needs files that share one app');
 

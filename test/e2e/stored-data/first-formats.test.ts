@@ -2,6 +2,7 @@
 // @needs s3
 // @needs(mysql-9.7) mysql-lenient
 // @set-up deploy/set-up.ts
+// @level round
 import { apply, isReady, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { clusterHas } from '../helpers/cluster-program';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';

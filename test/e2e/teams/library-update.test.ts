@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs s3
 // @set-up deploy/set-up.ts
+// @level round
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

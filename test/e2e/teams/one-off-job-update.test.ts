@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme
 // @set-up deploy/set-up.ts
+// @level round
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PYTHON } from '../../analysis/status/cases';

@@ -1,5 +1,6 @@
 // @engines valkey-9.1
 // @needs s3
+// @level round
 import { join } from 'node:path';
 import { KeyValueStoreProps, RecoveryTarget } from '../../../lib';
 import { NAMESPACE, apply, resetNamespaces, run, sleep, waitFor } from '../helpers/cluster';

@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs s3 build
 // @set-up deploy/set-up.ts
+// @level round
 import { Size } from 'cdk8s';
 import { AppSecret, EnvFrom, FolderBackup, PersistentFolder, Volume } from '../../../lib';
 import { Build, print, web, worker } from '../deploy/project';

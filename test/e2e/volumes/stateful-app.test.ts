@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs s3 build
 // @set-up deploy/set-up.ts
+// @level round
 import { Duration, Size } from 'cdk8s';
 import { Health, StatefulApp, Volume } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';

@@ -2,44 +2,15 @@
 // @needs test/e2e/pooler/pgbouncer.image
 // @set-up deploy/set-up.ts
 import { putCertificate } from '../helpers/certificates';
-import { NAMESPACE, apply, exec, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { NAMESPACE, apply, exec, find, kubectl, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
-import { print, scenario } from '../helpers/scenario';
+import { scenario } from '../helpers/scenario';
 import { UPDATE_GAP } from '../helpers/time-budgets';
-import { Variant, install, plainSessions, secret, settled, sql, synth, writing } from './program';
+import { Variant, install, plainSessions, secret, sql, synth, writing } from './program';
+import { longestPause, restartWriters } from './writers';
 
-const WRITERS = 'app.kubernetes.io/component=worker';
 /** The line of the README of 0.6.0. */
 const EXPLICIT = { PGSSLMODE: 'sslmode' };
-
-/** Runs a change under load, checks that no acknowledged row is lost, and returns the longest pause of a writer. */
-async function longestPause(label: string, change: () => Promise<unknown>): Promise<number> {
-  const [started, lines] = [Date.now(), new Map<string, Set<string>>()];
-  let isDone = false;
-  const changed = change().then(settled).then(writing).finally(() => (isDone = true));
-  for (let isLast = false; !isLast; await sleep(2)) {
-    isLast = isDone;
-    for (const { metadata: { name, labels } } of await list('pods', WRITERS)) {
-      const writer = labels!['app.kubernetes.io/instance'];
-      const log = await kubectl(['logs', name, '-c', writer, '--since=30s']).catch(() => '');
-      lines.set(writer, new Set([...lines.get(writer) ?? [], ...log.split('\n')]));
-    }
-  }
-  await changed;
-  const stored = new Set((await sql('select id from marks')).split('\n'));
-  const pauses = [...lines].map(([writer, log]) => {
-    const successes = [...log].map((line) => line.split(' '))
-      .filter(([time, result]) => result === 'ok' && +time > started);
-    expect(successes.filter(([, , id]) => !stored.has(id))).toEqual([]);
-    const times = [started, ...successes.map(([time]) => Number(time)).sort()];
-    const pause = Math.max(...times.slice(1).map((time, i) => time - times[i])) / 1000;
-    print('operations', `${label}: ${writer} wrote ${successes.length} rows, with a longest pause of ${pause} s`);
-    // a client that is locked out gets one of these
-    expect([...log].filter((line) => /SSL|certificate|pg_hba/.test(line))).toEqual([]);
-    return pause;
-  });
-  return Math.max(...pauses);
-}
 
 const update = (label: string, variant: Variant): Promise<number> => {
   const manifests = synth(variant);
@@ -47,12 +18,6 @@ const update = (label: string, variant: Variant): Promise<number> => {
 };
 
 const inspect = () => runDocumented([`npx --no-install cdk8s-patterns inspect orders -n ${NAMESPACE} || true`]);
-
-async function restartWriters(): Promise<void> {
-  await kubectl(['delete', 'pods', '-l', WRITERS]);
-  await settled();
-  await writing();
-}
 
 async function presentsAnother(previous: Record<string, string>): Promise<void> {
   await waitFor('another certificate', 180, async () => {

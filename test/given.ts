@@ -17,7 +17,7 @@ export const HOME = { name: 'HOME', value: '/tmp' };
 export const VERIFYING = ['PGSSLMODE', 'PGSSLROOTCERT', 'NODE_EXTRA_CA_CERTS', 'PGSSL'];
 
 const HARMLESS_FOR_TEST_DATA: WarningId[] =
-  ['password-hashes-readable', 'starts-empty', 'unencrypted-backup', 'unencrypted-connection'];
+  ['password-hashes-readable', 'series-ended', 'starts-empty', 'unencrypted-backup', 'unencrypted-connection'];
 const [acknowledged, lenient] = [new WeakSet<Construct>(), new WeakSet<Construct>()];
 
 /** Returns the scope, after accepting that the data of its app is neither secret nor worth a backup. */

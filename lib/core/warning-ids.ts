@@ -82,6 +82,7 @@ export const WARNING_IDS = [
   'route-on-all-listeners',
   'scratch-without-sticky-bit',
   'secrets-readable',
+  'series-ended',
   'service-name-not-resolved',
   'session-affinity-ignored',
   'shared-account-unlimited',

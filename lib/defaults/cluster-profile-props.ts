@@ -57,7 +57,7 @@ export interface ClusterProfileProps {
   /**
    * The addresses of the API server. `apiServer` of `PatternDefaults` takes precedence in the same or a nearer scope.
    *
-   * @default - any address, on ports 443 and 6443; with Cilium, the library's own pods reach only its entity `kube-apiserver`
+   * @default - any address, on ports 443 and 6443; with Cilium, only its entity `kube-apiserver`
    */
   readonly apiServer?: ApiServer;
 

@@ -148,7 +148,7 @@ export interface PatternDefaultsProps {
   /**
    * The addresses of the API server, for the NetworkPolicies of pods that call it.
    *
-   * @default - any address, on ports 443 and 6443; with Cilium, the library's own pods reach only its entity `kube-apiserver`
+   * @default - any address, on ports 443 and 6443; with Cilium, only its entity `kube-apiserver`
    */
   readonly apiServer?: ApiServer;
 

@@ -12,8 +12,16 @@ export function isReleaseAtLeast({ version }: Release, first: string): boolean {
 
 /** The releases that an engine of the library supports. A version is a series and one more number: `17.12`, `9.7.4`. */
 export class Releases {
-  /** `product`: the name in error messages. `example`: a constant of the version class, which shows the format. */
-  public constructor(private readonly product: string, public readonly supported: string[], private readonly example: Release) {}
+  /**
+   * `product`: the name in error messages. `example`: a constant of the version class, which shows the format.
+   * `ended`: the series that get no more fixes. It is a list and no date, so that a commit always synthesises alike.
+   */
+  public constructor(
+    private readonly product: string,
+    public readonly supported: string[],
+    private readonly example: Release,
+    public readonly ended: string[] = [],
+  ) {}
 
   /** Returns the series of a version: `17`, `9.7`. Invalid versions are refused later, by `checkVersion`. */
   public seriesOf({ version }: Release): string {
@@ -47,6 +55,9 @@ export class Releases {
     check.should(series === known, 'newer-series',
       `${this.product} ${series} is newer than this library knows, so it gets the settings of ${known}: `
       + 'check that its image exists, and try a failover and a restore before you rely on it');
+    const next = this.supported[this.supported.indexOf(series) + 1];
+    check.should(!this.ended.includes(series), 'series-ended',
+      `${this.product} ${series} gets no more security fixes: upgrade to ${next}, in a deploy of its own`);
   }
 
   /** Checks that an image has the version of the engine. `image`: the version that the image was selected by, if any. */

@@ -9,7 +9,7 @@ import type { ProxiedService } from './network';
 import { Probe } from './probe';
 import { ContainerKind, ResolvedResources, renderResources, resolveResources } from './resources';
 
-const IMAGE = 'docker.io/library/haproxy:3.2.26-alpine';
+const IMAGE = 'docker.io/library/haproxy:3.2.31-alpine';
 const RESOURCES: ContainerKind = { kind: 'helpers', cpu: '50m', cpuLimit: '1', memory: Size.mebibytes(64) };
 /** In a pod of the QoS class Guaranteed: a whole core could leave pods Pending, and a low limit slows queries. */
 const GUARANTEED_MILLICORES = 500;
@@ -31,6 +31,7 @@ const ATTEMPTS = { timeout: '500ms', retries: 90 };
 const ONE_ATTEMPT = { timeout: '2s', retries: 0 };
 /** The stored format of a `OneOffJob`, which would run again with other values. */
 const ONE_OFF_ATTEMPTS = { timeout: '2s', retries: 30 };
+const ONE_OFF_IMAGE = 'docker.io/library/haproxy:3.2.26-alpine';
 /**
  * Drops the connection of a client that gives up while it waits for the server, or its commands would run later.
  * With zero-copy forwarding, HAProxy doesn't read from the client meanwhile, and so misses that.
@@ -92,7 +93,7 @@ export class ConnectionProxy {
       name,
       role: 'sidecar',
       sharesAll: false,
-      image: IMAGE,
+      image: keepsTemplate ? ONE_OFF_IMAGE : IMAGE,
       command: ['sh', '-c', script.join('\n')],
       env: [
         { name: 'NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },

@@ -212,7 +212,7 @@ describe('the input of an engine', () => {
 
   test('the Job that creates Secrets doesn\'t depend on the engine\'s image', () => {
     const [job] = objectsOf(aBroker(aChart(), (cluster) => ({ variables: { A: Variable.secret(cluster.passwords(['a']), 'a') } }))).filter(({ kind }) => kind === 'Job');
-    expect(job.spec.template.spec.containers[0]).toMatchObject({ image: 'docker.io/library/python:3.13.18-alpine3.24', command: ['python3', expect.anything(), expect.anything()] });
+    expect(job.spec.template.spec.containers[0]).toMatchObject({ image: 'docker.io/library/python:3.15.3-alpine3.25', command: ['python3', expect.anything(), expect.anything()] });
   });
 });
 

@@ -1,7 +1,7 @@
-import { Chart, Size } from 'cdk8s';
+import { App, Chart, Size } from 'cdk8s';
 import {
   BrokerEngine, DatabaseEngine, KeyValueEngine, KeyValueStore, MessageBroker, MysqlVersion,
-  PostgresVersion, PostgresqlEngineProps, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
+  PatternDefaults, PostgresVersion, PostgresqlEngineProps, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
 import { aStore } from '../backup/given';
 import { aLenientChart, aDatabase, objectsOf } from '../given';
@@ -46,7 +46,7 @@ describe('a series that is newer than the library knows', () => {
     ['PostgreSQL', '977.0', PostgresVersion.V18.version, operator],
     ['MySQL', '26.7.0', MysqlVersion.V9_7.version, mysql],
     ['RabbitMQ', '4.10.0', RabbitmqVersion.V4_4.version, rabbitmq],
-    ['Valkey', '9.77.1', ValkeyVersion.V9_1.version, valkey],
+    ['Valkey', '9.77.1', ValkeyVersion.V9_2.version, valkey],
   ])('such as %s %s gets one warning, its own image, and the objects of %s', (product, version, newest, create) => {
     const [series, known] = [version, newest].map((one) => one.replace(/\.\d+$/, ''));
 
@@ -62,5 +62,27 @@ describe('a series that is newer than the library knows', () => {
     const engine = postgresql('20.0', { upgradeFrom: PostgresVersion.of('19.1') });
 
     expect(JSON.stringify(objectsOf(aDatabase(aLenientChart(), { engine })))).toContain('"19:20"');
+  });
+});
+
+describe('a series that has ended', () => {
+  function aBroker() {
+    const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
+    PatternDefaults.of(chart).acknowledge('unencrypted-backup', 'it has test data');
+    rabbitmq(chart, '4.2.3');
+    return chart;
+  }
+
+  test('fails the synthesis, and names the next series', () => {
+    const chart = aBroker();
+
+    expect(() => objectsOf(chart)).toThrow(/RabbitMQ 4.2 gets no more security fixes: upgrade to 4.3.*series-ended/s);
+  });
+
+  test('runs once that is acknowledged', () => {
+    const chart = aBroker();
+    PatternDefaults.of(chart).acknowledge('series-ended', 'we upgrade next week');
+
+    expect(JSON.stringify(objectsOf(chart))).toContain('rabbitmq:4.2.3-management');
   });
 });

@@ -15,6 +15,8 @@ const DELIBERATE = [
   /Job [\w-]+: backoffLimit was 3, and is 0$/,
   // the script of the proxy has nothing that Flux would substitute
   /Deployment [\w-]+: container proxy-[\w-]+: command was /,
+  // the proxy has the current release
+  /Deployment [\w-]+: container proxy-[\w-]+: image was ".*haproxy:3\.2\.26-alpine", and is ".*haproxy:3\.2\./,
   // a Worker without a readiness probe counts as ready later
   /Deployment [\w-]+: progressDeadlineSeconds was 300, and is 315$/,
   // Valkey is backed up each hour

@@ -60,7 +60,7 @@ describe('rules for all engines', () => {
   ])('require the interpreter of %s in the members\' image', (prop, spec, interpreter) => {
     const image = 'registry.example.com/memo:1.2.0';
     expect(errorsOf({ folder: FOLDER, ...spec })).toEqual([
-      `[shop/events] ${prop} runs /etc/memo/start.py by '${interpreter}' in ${image}, and tools say that docker.io/library/python:3.13.18-alpine3.24 has python3: give tools with the members' image and its interpreter`,
+      `[shop/events] ${prop} runs /etc/memo/start.py by '${interpreter}' in ${image}, and tools say that docker.io/library/python:3.15.3-alpine3.25 has python3: give tools with the members' image and its interpreter`,
     ]);
     expect(errorsOf({ folder: FOLDER, tools: { image, user: 10_002, interpreter: [interpreter] }, ...spec })).toEqual([]);
   });

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
-import { NEWEST_KUBERNETES, isWatched, outdated, reviews } from './outdated';
+import { ENDS, NEWEST_KUBERNETES, endedSeries, isWatched, outdated, reviews } from './outdated';
 
 describe('support policy', () => {
   const minors = [4, 3, 2, 1, 0].map((age) => `1.${NEWEST_KUBERNETES.minor - age}`);
@@ -19,6 +19,17 @@ describe('support policy', () => {
 
   test.each([['2029-11-15', false], ['2029-11-14', true], ['2029-99', true], [undefined, true]])('on 2030-03-15, a review of %s is outdated: %s', (date, isOutdated) => {
     expect(outdated(new Date('2030-03-15'), [{ date, advice: 'review' }])).toEqual(isOutdated ? ['review'] : []);
+  });
+
+  test.each(Object.entries(ENDS))('each series of %s has ended, or has the date of its end', (engine, ends) => {
+    const { supported, ended } = jest.requireActual(`../../lib/engines/${engine}/version`).RELEASES;
+
+    expect([...ended, ...Object.keys(ends)]).toEqual(supported);
+  });
+
+  test('a series is reported after its end', () => {
+    expect(['2027-01-30', '2027-02-01'].map((day) => endedSeries(new Date(day))))
+      .toEqual([[], ['rabbitmq 4.3 has ended: mark it in lib/engines/rabbitmq/version.ts']]);
   });
 });
 

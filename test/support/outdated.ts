@@ -17,13 +17,20 @@ const ENGINES = {
 };
 /** The other default images, with the date of their review. */
 const IMAGES = {
-  'docker.io/library/haproxy:3.2.26-alpine': '2026-12-31',
-  'docker.io/library/python:3.13.18-alpine3.24': '2026-12-28',
+  'docker.io/library/haproxy:3.2.31-alpine': '2027-01-02',
+  'docker.io/library/python:3.15.3-alpine3.25': '2027-01-02',
   'docker.io/restic/restic:0.20.0': '2027-01-09',
   'ghcr.io/cloudnative-pg/pgbouncer:1.26.2': '2027-01-02',
 };
-/** Part of the pod template of each `Migration`, which would run again with another tag. */
-const FROZEN = ['docker.io/library/python:3.13.9-alpine3.22'];
+/** Part of the pod template of a `OneOffJob`, which would run again with another tag. */
+const FROZEN = ['docker.io/library/haproxy:3.2.26-alpine', 'docker.io/library/python:3.13.18-alpine3.24'];
+/** The last day of fixes for each series that isn't marked as ended. @see https://endoflife.date */
+export const ENDS = {
+  mysql: { '8.4': '2032-04-30', '9.7': '2034-04-30' },
+  postgresql: { 16: '2028-11-09', 17: '2029-11-08', 18: '2030-11-14' },
+  rabbitmq: { '4.3': '2027-01-31', '4.4': '2027-07-31' },
+  valkey: { '9.1': '2031-05-19', '9.2': '2031-11-19' },
+};
 
 /** When each version was known to be the newest, and what to do when that is long ago. */
 export function reviews(): { date?: string; advice: string }[] {
@@ -48,8 +55,15 @@ export function outdated(today: Date, all = reviews()): string[] {
   return all.filter(({ date }) => !(new Date(date ?? 0) >= limit)).map(({ advice }) => advice);
 }
 
+/** Returns advice for each series that has ended by this day, and isn't marked. */
+export function endedSeries(today: Date): string[] {
+  return Object.entries(ENDS).flatMap(([engine, ends]) => Object.entries(ends)
+    .filter(([, end]) => new Date(end) < today)
+    .map(([series]) => `${engine} ${series} has ended: mark it in lib/engines/${engine}/version.ts`));
+}
+
 if (require.main === module) {
-  const findings = outdated(new Date());
+  const findings = [...outdated(new Date()), ...endedSeries(new Date())];
   findings.forEach((advice) => console.log(advice));
   process.exitCode = findings.length > 0 ? 1 : 0;
 }

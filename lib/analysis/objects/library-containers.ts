@@ -5,7 +5,7 @@ export const AWAIT_FILES = 'await-files';
 /** The init container that provides restic to the library's programs. */
 export const INSTALL_RESTIC = 'install-restic';
 /** The official Python image, which runs the library's programs beside volumes, and in Jobs. */
-export const PYTHON_IMAGE = 'docker.io/library/python:3.13.18-alpine3.24';
+export const PYTHON_IMAGE = 'docker.io/library/python:3.15.3-alpine3.25';
 /** @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted */
 export const RESTRICTED = {
   allowPrivilegeEscalation: false,

@@ -2,7 +2,7 @@ import { Releases } from '..';
 
 /** A MySQL version, which also selects the default image. */
 export class MysqlVersion {
-  // newest releases on 2026-12-21: .ci/run warns when that is months ago
+  // newest releases on 2027-01-02: .ci/run warns when that is months ago
 
   /** MySQL 8.4 LTS. */
   public static readonly V8_4 = MysqlVersion.of('8.4.13');

@@ -2,7 +2,7 @@ import { Releases } from '..';
 
 /** A PostgreSQL version, which is also the tag of the default image. */
 export class PostgresVersion {
-  // newest releases on 2026-12-21: .ci/run warns when that is months ago
+  // newest releases on 2027-01-02: .ci/run warns when that is months ago
 
   /** PostgreSQL 16. @see https://www.postgresql.org/support/versioning/ */
   public static readonly V16 = PostgresVersion.of('16.16');

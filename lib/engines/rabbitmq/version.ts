@@ -2,14 +2,14 @@ import { Releases } from '..';
 
 /** A RabbitMQ version, which selects the default image. */
 export class RabbitmqVersion {
-  // newest releases on 2026-12-21: .ci/run warns when that is months ago
+  // newest releases on 2027-01-02: .ci/run warns when that is months ago
 
-  /** RabbitMQ 4.2. */
+  /** RabbitMQ 4.2, which gets no more fixes: acknowledge `series-ended`. */
   public static readonly V4_2 = RabbitmqVersion.of('4.2.9');
   /** RabbitMQ 4.3. */
-  public static readonly V4_3 = RabbitmqVersion.of('4.3.8');
+  public static readonly V4_3 = RabbitmqVersion.of('4.3.9');
   /** RabbitMQ 4.4. */
-  public static readonly V4_4 = RabbitmqVersion.of('4.4.1');
+  public static readonly V4_4 = RabbitmqVersion.of('4.4.2');
 
   /** Another release of a supported series: `4.3.7`. A series that is newer than the constants causes a warning. */
   public static of(version: string): RabbitmqVersion {
@@ -17,7 +17,7 @@ export class RabbitmqVersion {
   }
 
   private constructor(
-    /** Series and release: `4.3.8`. */
+    /** Series and release: `4.3.9`. */
     public readonly version: string,
   ) {}
 
@@ -28,4 +28,4 @@ export class RabbitmqVersion {
 }
 
 /** Release series that use Khepri as their metadata store. @see https://www.rabbitmq.com/release-information */
-export const RELEASES = new Releases('RabbitMQ', ['4.2', '4.3', '4.4'], RabbitmqVersion.V4_3);
+export const RELEASES = new Releases('RabbitMQ', ['4.2', '4.3', '4.4'], RabbitmqVersion.V4_3, ['4.2']);

@@ -6,6 +6,8 @@ export class ValkeyVersion {
 
   /** Valkey 9.1. */
   public static readonly V9_1 = ValkeyVersion.of('9.1.5');
+  /** Valkey 9.2. */
+  public static readonly V9_2 = ValkeyVersion.of('9.2.2');
 
   /** Another release of a supported series: `9.1.3`. A series that is newer than the constants causes a warning. */
   public static of(version: string): ValkeyVersion {
@@ -24,4 +26,4 @@ export class ValkeyVersion {
 }
 
 /** Earlier series lack coordinated switchovers, or can't reload a certificate in Sentinel. */
-export const RELEASES = new Releases('Valkey', ['9.1'], ValkeyVersion.V9_1);
+export const RELEASES = new Releases('Valkey', ['9.1', '9.2'], ValkeyVersion.V9_1);

@@ -69,7 +69,7 @@ describe('--engine with --image', () => {
     ['mysql', '8.4.2', MysqlVersion.V8_4],
     ['mysql', '8', MysqlVersion.V9_7],
     ['rabbitmq', '4.2-management', RabbitmqVersion.V4_2],
-    ['rabbitmq', '4.4.1', RabbitmqVersion.V4_4],
+    ['rabbitmq', '4.4.2', RabbitmqVersion.V4_4],
     ['rabbitmq', '4.20.1', RabbitmqVersion.V4_3],
   ])('configures %s for the tag %s', async (product, tag, version: any) => {
     const chart = new Chart(withTestData(new App()), 'prove', { namespace: 'original' });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { OUTSIDE, exec, kubectl, list } from '../helpers/cluster';
 
 const SNIFFER = ['python3', '-c', readFileSync(join(__dirname, 'sniffer.py'), 'utf8')];
-const IMAGE = 'docker.io/library/python:3.13.18-alpine3.24';
+const IMAGE = 'docker.io/library/python:3.15.3-alpine3.25';
 /** Each text takes one pass over the packets. */
 const SEARCH_SECONDS = 300;
 

@@ -49,12 +49,12 @@ const PARAMETERS: Row[] = [
 
 const MEMBERS: Row[] = [
   ['no version', engine({ version: untyped(undefined) }), 'BrokerEngine.rabbitmq(): version is missing: use one such as RabbitmqVersion.V4_3'],
-  ['a version as a string', engine({ version: untyped('4.3.8') }),
-    'the version of RabbitMQ must be made by RabbitmqVersion.of(), or one such as RabbitmqVersion.V4_3, got \'4.3.8\''],
-  ['an incomplete version', engine({ version: RabbitmqVersion.of('4.3') }), 'the version of RabbitMQ must be a series and a release such as \'4.3.8\', got \'4.3\''],
+  ['a version as a string', engine({ version: untyped('4.3.9') }),
+    'the version of RabbitMQ must be made by RabbitmqVersion.of(), or one such as RabbitmqVersion.V4_3, got \'4.3.9\''],
+  ['an incomplete version', engine({ version: RabbitmqVersion.of('4.3') }), 'the version of RabbitMQ must be a series and a release such as \'4.3.9\', got \'4.3\''],
   ['an unsupported version', engine({ version: RabbitmqVersion.of('3.13.7') }), 'RabbitMQ 3.13 isn\'t supported, got version \'3.13.7\': use one of 4.2, 4.3, 4.4'],
   ['an image of another version', engine({ image: RabbitmqImage.official(RabbitmqVersion.V4_2) }),
-    `the image is RabbitMQ ${RabbitmqVersion.V4_2.version}, and the version is '4.3.8': leave the image out, or give both the same version`],
+    `the image is RabbitMQ ${RabbitmqVersion.V4_2.version}, and the version is '4.3.9': leave the image out, or give both the same version`],
   ['an image without a tag', engine({ image: RabbitmqImage.of({ image: 'rabbitmq' }) }), 'the image of RabbitMQ has no tag, got \'rabbitmq\': name a version or a digest'],
   ['self-signed certificates', engine({ tls: ServerTls.selfSigned() }),
     'tls is ServerTls.selfSigned(), and RabbitMQ can\'t create certificates: use ServerTls.generated(), certManager() or fromSecret(), or leave it out'],

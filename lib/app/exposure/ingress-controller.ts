@@ -31,8 +31,7 @@ interface Installation {
 /** An ingress controller: its IngressClass (`ingressClassName`), the source of its requests, and the annotations that it understands. */
 export class IngressController {
   /**
-   * Traefik, as its chart installs it: by default in the namespace `traefik`, or where the cluster profile has it. It compares paths as strings:
-   * `/admin` also matches `/administrator`, unless the provider has `strictPrefixMatching: true`.
+   * Traefik, as its chart installs it: by default in the namespace `traefik`, or where the cluster profile has it.
    *
    * @see https://doc.traefik.io/traefik/reference/install-configuration/providers/kubernetes/kubernetes-ingress/
    */

@@ -72,8 +72,8 @@ export interface RabbitmqEngineProps {
   readonly virtualHosts?: RabbitmqVirtualHost[];
 
   /**
-   * Definitions to delete: `[RabbitmqRemoval.queue('shop', 'old')]`. A queue with messages remains until it is empty, and the StatefulSet's
-   * annotation `why` reports it. After the deletion, the entry is no longer needed.
+   * Definitions to delete: `[RabbitmqRemoval.queue('shop', 'old')]`. A queue with messages remains until it is empty, and
+   * `status` reports it. After the deletion, the entry is no longer needed.
    *
    * @default - nothing
    */

@@ -17,7 +17,7 @@ export interface DefinitionRef {
 
 /**
  * A definition to delete, whether it was declared or created by a client. It doesn't have to exist. A definition that has messages or dependents
- * remains, and the StatefulSet's annotation `why` reports it.
+ * remains, and `status` reports it.
  */
 export class RabbitmqRemoval {
   /**

@@ -14,7 +14,9 @@ const RUNS = repeats(20);
 const INSTALLATIONS = Math.min(RUNS, 3);
 /** Even, so that each is the first equally often. Fewer pairs vary too much, whatever E2E_REPEATS says. */
 const PGBENCH_PAIRS = 6;
-const PGBENCH = 'pgbench, transactions a second';
+const IN_TURN = 'pgbench in turn, transactions a second';
+/** Both then bear the work that either causes in the control plane, if that shares the cores of the nodes. */
+const TOGETHER = 'pgbench at the same time, transactions a second';
 const IDLE_SECONDS = 60;
 /** For the work that follows an installation. */
 const SETTLE_SECONDS = 10;
@@ -35,6 +37,12 @@ function printTable(): void {
     const ratio = ours.length > 0 && theirs.length > 0 ? (median(ours) / median(theirs)).toFixed(2) : '';
     print(POINT, `| ${row} | ${cell(ours)} | ${cell(theirs)} | ${ratio} | ${Math.max(ours.length, theirs.length)} |`);
   }
+}
+
+async function measureRate(row: string, database: Contender): Promise<void> {
+  const output = await pgbench(database, '--client=8', '--time=10');
+  expect(output).toContain('number of failed transactions: 0 ');
+  record(row, database, Number(/^tps = ([\d.]+)/m.exec(output)![1]));
 }
 
 async function reset(): Promise<void> {
@@ -68,20 +76,19 @@ describe('the same props with both classes', () => {
     });
   }
 
-  scenario('both run pgbench in turn', async () => {
+  scenario('both run pgbench, in turn and at the same time', async () => {
     await reset();
     for (const database of [OURS, THEIRS]) await apply(database.manifests());
     await startPgbench([await OURS.healthyPrimary(), await THEIRS.healthyPrimary()]);
     for (const database of [OURS, THEIRS]) await pgbench(database, '--initialize', '--scale=10', '--quiet');
     for (let i = 0; i < PGBENCH_PAIRS; i++) {
-      for (const database of i % 2 === 0 ? [OURS, THEIRS] : [THEIRS, OURS]) {
-        const output = await pgbench(database, '--client=8', '--time=10');
-        expect(output).toContain('number of failed transactions: 0 ');
-        record(PGBENCH, database, Number(/^tps = ([\d.]+)/m.exec(output)![1]));
-      }
+      for (const database of i % 2 === 0 ? [OURS, THEIRS] : [THEIRS, OURS]) await measureRate(IN_TURN, database);
+      await Promise.all([OURS, THEIRS].map((database) => measureRate(TOGETHER, database)));
     }
-    const [ours, theirs] = [OURS, THEIRS].map((database) => results.get(PGBENCH)!.get(database)!);
-    const ratios = ours.map((rate, i) => rate / theirs[i]).sort((a, b) => a - b);
-    print(POINT, `pgbench, the ratio of each pair: ${ratios.map((ratio) => ratio.toFixed(2)).join(', ')}`);
+    for (const row of [IN_TURN, TOGETHER]) {
+      const [ours, theirs] = [OURS, THEIRS].map((database) => results.get(row)!.get(database)!);
+      const ratios = ours.map((rate, i) => rate / theirs[i]).sort((a, b) => a - b);
+      print(POINT, `${row}, the ratio of each pair: ${ratios.map((ratio) => ratio.toFixed(2)).join(', ')}`);
+    }
   });
 });

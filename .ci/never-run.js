@@ -6,7 +6,8 @@ const files = process.argv.slice(2).flatMap((report) => JSON.parse(readFileSync(
 const tests = files
   .flatMap(({ name, assertionResults }) => assertionResults.map(({ fullName, status }) => ({ id: `${name}: ${fullName}`, status })));
 const ran = new Set(tests.filter(({ status }) => ['passed', 'failed'].includes(status)).map(({ id }) => id));
-const skipped = new Set(tests.map(({ id }) => id).filter((id) => !ran.has(id)));
+const skipped = new Set(tests.map(({ id }) => id)
+  .filter((id) => !ran.has(id) && !id.endsWith(' (needs the full sweep)')));
 const known = JSON.parse(execSync('npx jest --listTests --json'));
 known.filter((file) => !files.some(({ name }) => name === file)).forEach((file) => skipped.add(file));
 

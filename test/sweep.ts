@@ -13,7 +13,8 @@ export function runs(all: number): number {
   return IS_FULL ? all : Math.ceil(all / 10);
 }
 
-/** A test that needs all cases of a sweep. */
+/** A test that needs all cases of a sweep. .ci/never-run.js knows the title that it has otherwise. */
 export function testIfFull(name: string, body: () => void): void {
-  (IS_FULL ? test : test.skip)(name, body);
+  if (IS_FULL) test(name, body);
+  else test.skip(`${name} (needs the full sweep)`, body);
 }

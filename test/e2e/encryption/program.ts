@@ -64,7 +64,7 @@ export const settled = () => waitFor('the rollout', ROLLED_SECONDS, async () => 
   const workloads = [...await list('statefulsets'), ...await list('deployments')];
   const isRolled = workloads.every(({ metadata, spec, status }) => status.observedGeneration === metadata.generation
     && [status.replicas, status.updatedReplicas, status.readyReplicas].every((count) => count === spec.replicas));
-  const pods = (await list('pods')).filter(({ status }) => status.phase !== 'Succeeded');
+  const pods = (await list('pods')).filter(({ status }) => !['Succeeded', 'Failed'].includes(status.phase));
   return isRolled && pods.every((pod) => isReady(pod) && !pod.metadata.deletionTimestamp);
 });
 

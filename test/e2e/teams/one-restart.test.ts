@@ -20,6 +20,7 @@ const BEFORE = '3082c263';
 const SEED = `const { Client } = require('/app/node_modules/pg'), client = new Client(process.env.DATABASE_URL);
   client.connect().then(() => client.query('create table if not exists marks (id serial, text text);'
     + 'create table if not exists seeds (n int); insert into seeds values (1)')).then(() => client.end())`;
+const SEED_JOBS = 'app.kubernetes.io/instance=seed';
 const MEMBERS = 'app.kubernetes.io/instance=orders,statefulset.kubernetes.io/pod-name';
 
 const program = (outdir, prefix, { defaults = '', appEnv = '', hasSeed = true }) => `
@@ -47,14 +48,16 @@ const program = (outdir, prefix, { defaults = '', appEnv = '', hasSeed = true })
 
 const node = (cwd, ...words) => execFileSync('node', ['-r', 'ts-node/register/transpile-only', ...words], { cwd });
 const uidsOf = async (kind, selector) => (await list(kind, selector)).map(({ metadata }) => metadata.uid).sort();
-const seedJobs = () => uidsOf('jobs', 'app.kubernetes.io/instance=seed');
+const seedJobs = () => uidsOf('jobs', SEED_JOBS);
 
 /** Returns how many pods the members had during a change, including the first ones. */
 async function memberPodsDuring(change) {
   const seen = new Set();
   let isDone = false;
   const changed = change().finally(() => (isDone = true));
-  for (changed.catch(() => {}); !isDone; await sleep(1)) (await uidsOf('pods', MEMBERS)).forEach((uid) => seen.add(uid));
+  for (changed.catch(() => {}); !isDone; await sleep(1)) {
+    for (const uid of await uidsOf('pods', MEMBERS)) seen.add(uid);
+  }
   await changed;
   return seen.size;
 }
@@ -83,7 +86,7 @@ describe.each([
       node(tree, '-e', program(before, prefix, { defaults: edition, appEnv: 'PGSSLMODE: \'sslmode\'' }));
       install(tree, before);
     });
-    await kubectl(['wait', '--for=condition=Complete', '--timeout=400s', 'jobs', '-l', 'app.kubernetes.io/instance=seed']);
+    await kubectl(['wait', '--for=condition=Complete', '--timeout=400s', 'jobs', '-l', SEED_JOBS]);
     await firstBackup();
     await writing();
   }, 900_000);
@@ -91,7 +94,9 @@ describe.each([
 
   scenario('restarts each member once under load, and loses no row, locks out no app and repeats no Job', async () => {
     const [had, jobs] = [await persistentObjects(), await seedJobs()];
-    // steps 2 to 5 of the changelog: no edition, a job only if there was one, the findings, and no PGSSLMODE in apps
+    // each deploy changes its record
+    delete had.secrets['cdk8s-patterns-deploy'];
+    // steps 2 to 4 of the changelog: no edition, a job only if there was one, the findings, and no PGSSLMODE in apps
     const defaults = 'defaults.acknowledge(\'unencrypted-backup\', \'its path has backups already\');';
     node(join(__dirname, '../../..'), '-e', program(now, prefix, { defaults, hasSeed: edition !== '' }));
 

@@ -157,7 +157,7 @@ describe('an error has the solution for', () => {
     [{}, { accounts: [{ name: 'sentinel' }] }, 'an account can\'t be called \'sentinel\', which Valkey or its cluster needs: use another name'],
     [{}, { accounts: [{ name: 'api', database: 16 }] }, 'database of account \'api\' must be less than 16, the number of databases of valkey, got 16: use a lower number'],
     [CACHE, { backup: { store: aStore() } }, 'a cache keeps no files, so it doesn\'t support backup: leave it out, or use ValkeyPurpose.DATA'],
-    [{ version: ValkeyVersion.of('8.1.3') }, {}, 'Valkey 8.1 isn\'t supported, got version \'8.1.3\': use one of 9.1'],
+    [{ version: ValkeyVersion.of('8.1.3') }, {}, 'Valkey 8.1 isn\'t supported, got version \'8.1.3\': use one of 9.1, 9.2'],
     [{ tls: ServerTls.selfSigned() }, {}, 'tls is ServerTls.selfSigned(), and Valkey can\'t create certificates: use ServerTls.generated(), certManager() or fromSecret(), or leave it out'],
     [{ failoverAfter: Duration.seconds(2) }, {}, 'failoverAfter in seconds must be a whole number from 3 to 60, got 2'],
     [parameters('maxmemory', '1gb'), {}, 'parameters: maxmemory must be at most 768 MiB, three quarters of resources.memory, got \'1gb\': lower it, or raise resources.memory'],

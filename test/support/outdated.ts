@@ -26,10 +26,10 @@ const IMAGES = {
 const FROZEN = ['docker.io/library/haproxy:3.2.26-alpine', 'docker.io/library/python:3.13.18-alpine3.24'];
 /** The last day of fixes for each series that isn't marked as ended. @see https://endoflife.date */
 export const ENDS = {
-  mysql: { '8.4': '2032-04-30', '9.7': '2034-04-30' },
+  mysql: { 8.4: '2032-04-30', 9.7: '2034-04-30' },
   postgresql: { 16: '2028-11-09', 17: '2029-11-08', 18: '2030-11-14' },
-  rabbitmq: { '4.3': '2027-01-31', '4.4': '2027-07-31' },
-  valkey: { '9.1': '2031-05-19', '9.2': '2031-11-19' },
+  rabbitmq: { 4.3: '2027-01-31', 4.4: '2027-07-31' },
+  valkey: { 9.1: '2031-05-19', 9.2: '2031-11-19' },
 };
 
 /** When each version was known to be the newest, and what to do when that is long ago. */

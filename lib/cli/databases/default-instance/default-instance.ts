@@ -5,6 +5,7 @@ import {
 } from '../../..';
 import type { KubeObject } from '../../../analysis/objects';
 import { versionOf } from '../../../analysis/updates';
+import { Warnings } from '../../../core';
 
 /** What an instance has beside the required props. */
 export interface DefaultInstanceOptions {
@@ -18,6 +19,8 @@ export function defaultInstance(product: string, namespace: string, options: Def
   const chart = new Chart(new App(), 'prove', { namespace });
   // the command line has no way to acknowledge a warning about its store
   PatternDefaults.of(chart).set({ strict: false });
+  // unlike the public method, this doesn't require that the series has ended
+  Warnings.of(chart).acknowledge('series-ended');
   const { backup, image } = options;
   if (backup === undefined) {
     PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [readme, postgresql-16, postgresql-17, postgresql-18, mysql-8.4, mysql-9.7, rabbitmq-4.2, rabbitmq-4.3, rabbitmq-4.4, valkey-9.1]
+        target: [readme, postgresql-16, postgresql-17, postgresql-18, mysql-8.4, mysql-9.7, rabbitmq-4.2, rabbitmq-4.3, rabbitmq-4.4, valkey-9.1, valkey-9.2]
     env:
       KUBECONFIG: /tmp/kubeconfig
     steps:

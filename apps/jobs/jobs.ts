@@ -8,6 +8,7 @@ import {
 export interface JobsProps {
   readonly namespace?: string;
   readonly members?: number;
+  readonly valkey?: ValkeyVersion;
   readonly image?: ValkeyImage;
   readonly parameters?: { [name: string]: string };
   readonly hostSpread?: HostSpread;
@@ -25,10 +26,10 @@ export class Jobs extends Chart {
 
   public constructor(scope: Construct, id: string, props: JobsProps = {}) {
     super(scope, id, { namespace: props.namespace ?? 'jobs' });
-    const { image, parameters, members, hostSpread, storageClass, resources } = props;
+    const { valkey: version = ValkeyVersion.V9_1, image, parameters, members, hostSpread, storageClass, resources } = props;
 
     this.store = new KeyValueStore(this, 'jobs', {
-      engine: KeyValueEngine.valkey({ version: ValkeyVersion.V9_1, purpose: ValkeyPurpose.DATA, image, parameters }),
+      engine: KeyValueEngine.valkey({ version, purpose: ValkeyPurpose.DATA, image, parameters }),
       storage: { size: Size.gibibytes(5), storageClass },
       resources,
       members,

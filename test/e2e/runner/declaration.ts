@@ -1,7 +1,7 @@
 const MAIN = ['postgresql-18', 'mysql-9.7', 'rabbitmq-4.3', 'valkey-9.1'];
 /** The series of engines that scenarios run with, in the order of a round. */
 export const TARGETS = [
-  ...MAIN, 'postgresql-17', 'postgresql-16', 'mysql-8.4', 'rabbitmq-4.2', 'rabbitmq-4.4', 'nats-2.15',
+  ...MAIN, 'postgresql-17', 'postgresql-16', 'mysql-8.4', 'rabbitmq-4.2', 'rabbitmq-4.4', 'valkey-9.2', 'nats-2.15',
 ];
 const GROUPS = new Map([['main', MAIN], ['all', TARGETS]]);
 

@@ -15,9 +15,11 @@ const SUBSTITUTES = /^E2E_(CLI|BEFORE|MEMBERS|\w+_IMAGE)=/;
 /** Outside of the round, these show that the command works. */
 const REQUIRED_RUNS = ['starter/production', 'tasks/run', 'bad-day/undo'].map((file) => `postgresql-18 ${file}`);
 
-/** RabbitMQ 4.4 has no stand-in, so only the workflows on kind can run it. */
+/** Only the workflows on kind can run these. */
+const WITHOUT_STAND_IN = ['rabbitmq-4.4', 'valkey-9.2'];
+
 export const isRequired = ({ name, level, target }: Run): boolean =>
-  (level !== 'subject' || REQUIRED_RUNS.includes(name)) && target !== 'rabbitmq-4.4';
+  (level !== 'subject' || REQUIRED_RUNS.includes(name)) && !WITHOUT_STAND_IN.includes(target);
 
 function obstacle(run: Run, result: Result | undefined, { previous, isCurrent }: Candidate): string | undefined {
   if (result?.failed.length) return 'failed';

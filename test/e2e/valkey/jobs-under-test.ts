@@ -28,6 +28,7 @@ export function synth({ members, memoryMi = MEMORY_MI, storageClass, parameters,
   const { store } = new Jobs(app, 'jobs', {
     namespace: NAMESPACE,
     members,
+    valkey: VALKEY_VERSION,
     image: VALKEY_IMAGE,
     parameters,
     resources: { memory: Size.mebibytes(memoryMi), cpu: CPU },

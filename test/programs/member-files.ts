@@ -1,14 +1,14 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
 import {
-  BrokerEngine, KeyValueEngine, KeyValueStore, MessageBroker, PatternDefaults, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
+  BrokerEngine, KeyValueEngine, KeyValueStore, MessageBroker, RabbitmqVersion, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
+import { aChart } from '../given';
 
 /** Prints the entries of the ConfigMaps that the members mount, and the controller's configuration, for local_servers.py. */
 const storage = { size: Size.gibibytes(1) };
 
 function render(create: (chart: Chart) => unknown): object {
-  const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
-  PatternDefaults.of(chart).acknowledge('missing-backup', 'the tests configure their own');
+  const chart = aChart();
   create(chart);
   const objects = App.of(chart).charts.flatMap((one) => one.toJson());
   const volumes = JSON.stringify(objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec.volumes);

@@ -23,7 +23,7 @@ class UpgradeCheck(unittest.TestCase):
 
     def test_the_tables_that_are_not_named_are_counted(self):
         [(_, _, message)] = problems('9.7', ['8.4.13'], lambda *_: json.dumps(list('abcdefghijkl')))
-        self.assertIn('i, j and 2 more, or declare', message)
+        self.assertIn('g, h and 4 more, or declare', message)
 
     def test_other_tables_hold_nothing(self):
         self.assertEqual([], problems('9.7', ['8.4.13', '9.7.4'], lambda *_: '[]'))

@@ -10,6 +10,7 @@ import time
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple
 
 from ..common import http_client, kube_api, logger, reports
+from ..common.lists import abridged
 from ..common.watches import Watches
 from ..daemon.apply_status import Failure
 from ..daemon.status_report import StatusReport
@@ -27,7 +28,6 @@ SILENT_SECONDS = 180
 # The statuses by which admission and validation reject a request.
 REJECTED = (403, 422)
 NOT_FOUND = 404
-MAX_LISTED = 7
 
 
 class Problem(NamedTuple):
@@ -175,8 +175,4 @@ def grouped(problems: Iterable[Tuple[Optional[tuple], str]]) -> List[Problem]:
     for problem, name in problems:
         if problem:
             groups.setdefault(problem, []).append(name)
-    return [Problem(reason, message % listed(names)) for (reason, message), names in groups.items()]
-
-
-def listed(names: List[str]) -> str:
-    return ', '.join(names[:MAX_LISTED]) + (' and %d more' % (len(names) - MAX_LISTED) if names[MAX_LISTED:] else '')
+    return [Problem(reason, message % abridged(names)) for (reason, message), names in groups.items()]

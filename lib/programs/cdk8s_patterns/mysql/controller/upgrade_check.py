@@ -4,12 +4,12 @@ From 9.6 on, MD5() and SHA1() come from a component (classic_hashing.py), and th
 """
 from typing import List
 
+from ...common.lists import abridged
 from ...engine.hooks import Problem
 from .mysql_state import Members, Seen, Want
 
 # The first series without these functions.
 WITHOUT_HASHES = (9, 6)
-MAX_NAMES = 10
 SEARCH = """select coalesce(json_arrayagg(name), json_array()) from (
   select concat_ws('.', table_schema, table_name, column_name) name from information_schema.columns
     where generation_expression regexp {0} or (extra like '%DEFAULT_GENERATED%' and column_default regexp {0})
@@ -39,6 +39,5 @@ def problems(want: Want, seen: Seen) -> List[Problem]:
         return [Problem('UpgradeUnchecked', 'the upgrade waits for the check of the tables', holds_rollout=True)]
     message = ('MySQL %s doesn\'t start with MD5() or SHA1() in a generated column, a default, an index or a check '
                'constraint: use SHA2() in %s, or declare the previous version again')
-    more = ' and %d more' % (len(names) - MAX_NAMES) if len(names) > MAX_NAMES else ''
-    listed = ', '.join(sorted(names)[:MAX_NAMES]) + more
+    listed = abridged(sorted(names))
     return [Problem('UpgradeRefused', message % (want['series'], listed), holds_rollout=True)] if names else []

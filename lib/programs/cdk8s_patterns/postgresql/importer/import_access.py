@@ -7,8 +7,8 @@ import functools
 import json
 from typing import Iterator, Sequence
 
+from ...common.lists import abridged
 from .catalog import objects, roles
-from .import_findings import MAX_NAMES, listed
 from .import_session import Session
 
 # The comment of the group roles of a controller (roles.py). Their members follow the declaration.
@@ -129,15 +129,15 @@ class Access:
         messages = []
         for role, lacking, added in roles.differences(source, copy, successors, [old for old, _ in self.counterparts()], copied):
             if lacking:
-                messages.append('%s would lack %s: grant that in this cluster, or revoke it in the source' % (role, listed(lacking)))
+                messages.append('%s would lack %s: grant that in this cluster, or revoke it in the source' % (role, abridged(lacking)))
             if added:
                 messages.append('%s would get %s: give its objects another owner in the source, or give it the same rights on both sides'
-                                % (role, listed(added)))
+                                % (role, abridged(added)))
         unequal = [*objects.differences(source, copy, successors), *roles.lost_default_privileges(source, copy, successors)]
         if unequal:
-            messages.append('in the copy, %s: undo that change in the source, and repeat it after the import' % listed(unequal))
+            messages.append('in the copy, %s: undo that change in the source, and repeat it after the import' % abridged(unequal))
         if messages:
-            raise OSError('; '.join(messages[:MAX_NAMES]))
+            raise OSError(abridged(messages, separator='; '))
 
     def differences(self, old: str, new: str) -> Iterator[str]:
         before = abilities(self.source, old)
@@ -152,13 +152,13 @@ class Access:
         after = abilities(self.copy, new)
         if needed - after:
             yield '%s would lack %s, which %s has in the source: grant that in this cluster, or revoke it in the source' % (
-                new, listed(sorted(needed - after)), old)
+                new, abridged(sorted(needed - after)), old)
         more_rows = sorted(one for one in after - before if one.startswith(('all rows of ', 'the policy ')))
         if more_rows and not needed - after and (old == new or new not in self.roles):
-            yield '%s would get %s, which %s lacks in the source: give the roles the same memberships on both sides' % (new, listed(more_rows), old)
+            yield '%s would get %s, which %s lacks in the source: give the roles the same memberships on both sides' % (new, abridged(more_rows), old)
         by_name = self.source.json(BY_NAME, login=old) if old != new and not self.roles[old]['is_superuser'] and new not in self.roles else []
         if by_name:
-            yield 'the rows of %s depend on the name of the user: declare %s as the owner, instead of %s' % (listed(by_name), old, new)
+            yield 'the rows of %s depend on the name of the user: declare %s as the owner, instead of %s' % (abridged(by_name), old, new)
 
 
 def abilities(session: Session, login: str) -> set[str]:

@@ -8,10 +8,10 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple, Optional
 
+from ...common.lists import MAX_NAMES
 from . import import_changes
 from .catalog import import_catalog
 from .import_changes import Changes, Keys
-from .import_findings import MAX_NAMES
 from .import_session import Session, literal
 from .import_source import Source
 from .import_target import Target

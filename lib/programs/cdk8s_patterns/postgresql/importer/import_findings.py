@@ -1,9 +1,10 @@
 """Names what keeps a source from being imported, and what the import treats differently or leaves out. import_catalog.py has the facts."""
 from typing import Iterator, Sequence
 
+from ...common.lists import abridged
+
 # The first version with max_slot_wal_keep_size.
 OLDEST_FOLLOWED = 13
-MAX_NAMES = 8
 
 
 def blockers(source: dict, target: dict, offline: bool, has_slot: bool) -> Iterator[str]:
@@ -12,17 +13,17 @@ def blockers(source: dict, target: dict, offline: bool, has_slot: bool) -> Itera
         yield 'the source runs PostgreSQL %d: use this version, or a newer one' % source['major']
     missing = [name for name in source['extensions'] if name not in (*target['extensions'], 'pg_cron')]
     if missing:
-        yield 'the image lacks the extensions %s: use an image that has them, or drop them in the source' % listed(missing)
+        yield 'the image lacks the extensions %s: use an image that has them, or drop them in the source' % abridged(missing)
     if source['foreign_owners']:
         yield 'only the owners of the database and its tables can stop writes: connect as a superuser, or run GRANT %s TO %s' % (
             ', '.join(source['foreign_owners']), user)
     if source['hidden_rows']:
-        yield 'row-level security hides rows of %s: run ALTER ROLE %s BYPASSRLS' % (listed(source['hidden_rows']), user)
+        yield 'row-level security hides rows of %s: run ALTER ROLE %s BYPASSRLS' % (abridged(source['hidden_rows']), user)
     if source['hidden_mappings']:
         yield '%s can\'t read the options of the user mappings for %s: connect as a superuser, or drop them and create them after the import' % (
-            user, listed(source['hidden_mappings']))
+            user, abridged(source['hidden_mappings']))
     if source['subscriptions']:
-        yield 'the subscriptions %s write to the source, and aren\'t copied: disable them' % listed(source['subscriptions'])
+        yield 'the subscriptions %s write to the source, and aren\'t copied: disable them' % abridged(source['subscriptions'])
     obstacles = [] if offline else list(obstacles_to_following(source, has_slot))
     if obstacles:
         yield 'changes can\'t be followed, because %s: correct that, or set offline for a copy with downtime' % ', and '.join(obstacles)
@@ -43,7 +44,7 @@ def obstacles_to_following(source: dict, has_slot: bool) -> Iterator[str]:
     if source['has_large_objects']:
         yield 'the source has large objects'
     if source['replica_triggers']:
-        yield 'triggers of %s would run again (ENABLE ALWAYS or REPLICA)' % listed(source['replica_triggers'])
+        yield 'triggers of %s would run again (ENABLE ALWAYS or REPLICA)' % abridged(source['replica_triggers'])
 
 
 def notes(source: dict, target: dict, offline: bool, owner: str, logins: Sequence[str]) -> Iterator[str]:
@@ -65,11 +66,7 @@ def notes(source: dict, target: dict, offline: bool, owner: str, logins: Sequenc
         (source['publications'], 'publications and their slots aren\'t copied'),
         ([name for name in source['extensions'] if name == 'pg_cron'], 'the extension and its jobs aren\'t copied'),
     ]
-    yield from ('%s: %s' % (text, listed(names)) for names, text in (always if offline else during_pause + always) if names)
+    yield from ('%s: %s' % (text, abridged(names)) for names, text in (always if offline else during_pause + always) if names)
     if source['locale'] != target['locale'] and target['declares_locale']:
         yield 'the encoding and locale can change from %s to the declared %s, so text may sort differently: leave initdb out to keep them' % (
             source['locale'], target['locale'])
-
-
-def listed(names: Sequence[str]) -> str:
-    return ', '.join(names[:MAX_NAMES]) + (' and %d more' % (len(names) - MAX_NAMES) if len(names) > MAX_NAMES else '')

@@ -6,9 +6,9 @@
 from typing import Iterator, NamedTuple, Sequence
 
 from ...common import logger
+from ...common.lists import MAX_NAMES, abridged
 from .upgrade_servers import Servers
 
-MAX_NAMES = 8
 # The objects of a query whose `definition` has one of the :'words', also through calls of an immutable function.
 # The catalog doesn't record what the body of a function uses, so this goes by names.
 USING = """
@@ -99,5 +99,4 @@ def findings(servers: Servers, changes: Sequence[Change]) -> Iterator[str]:
 
 
 def listed(names: Sequence[str]) -> str:
-    more = len(names) - MAX_NAMES
-    return ', '.join(names[:MAX_NAMES]) + (' and %d more (see the log of the member)' % more if more > 0 else '')
+    return abridged(names) + (' (see the log of the member)' if names[MAX_NAMES:] else '')

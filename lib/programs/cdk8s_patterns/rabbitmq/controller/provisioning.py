@@ -7,6 +7,7 @@ import json
 import urllib.error
 from typing import Iterator, List, Optional
 
+from ...common.lists import abridged
 from .accounts import current_grants, lock_removed, provision_account
 from .broker_state import VirtualHost
 from .management import LONG_SECONDS, USER, Management
@@ -40,8 +41,7 @@ def provision(management: Management, accounts: List[dict], virtual_hosts: List[
         with collecting(errors, 'the account ' + account['owner']):
             provision_account(management, ownership, account)
     if errors:
-        more = len(errors) - MAX_REPORTED
-        raise OSError('; '.join(errors[:MAX_REPORTED]) + ('; and %d more' % more if more > 0 else ''))
+        raise OSError(abridged(errors, MAX_REPORTED, '; '))
 
 
 @contextlib.contextmanager

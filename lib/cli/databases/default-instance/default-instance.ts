@@ -5,7 +5,6 @@ import {
 } from '../../..';
 import type { KubeObject } from '../../../analysis/objects';
 import { versionOf } from '../../../analysis/updates';
-import { Warnings } from '../../../core';
 
 /** What an instance has beside the required props. */
 export interface DefaultInstanceOptions {
@@ -19,8 +18,6 @@ export function defaultInstance(product: string, namespace: string, options: Def
   const chart = new Chart(new App(), 'prove', { namespace });
   // the command line has no way to acknowledge a warning about its store
   PatternDefaults.of(chart).set({ strict: false });
-  // unlike the public method, this doesn't require that the series has ended
-  Warnings.of(chart).acknowledge('series-ended');
   const { backup, image } = options;
   if (backup === undefined) {
     PatternDefaults.of(chart).acknowledge('missing-backup', 'its data is thrown away');
@@ -29,8 +26,9 @@ export function defaultInstance(product: string, namespace: string, options: Def
   }
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {
-    const engine = BrokerEngine.rabbitmq({ version: constantFor(image, RabbitmqVersion.V4_3) });
-    new MessageBroker(chart, 'proof', { storage, backup, engine });
+    const version = constantFor(image, RabbitmqVersion.V4_3);
+    if (version === RabbitmqVersion.V4_2) PatternDefaults.of(chart).acknowledge('series-ended', 'it is only tried');
+    new MessageBroker(chart, 'proof', { storage, backup, engine: BrokerEngine.rabbitmq({ version }) });
   } else if (product === 'valkey') {
     const engine = KeyValueEngine.valkey({ version: constantFor(image, ValkeyVersion.V9_1), purpose: ValkeyPurpose.DATA });
     new KeyValueStore(chart, 'proof', { storage, backup, engine });

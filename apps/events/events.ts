@@ -24,7 +24,7 @@ export class Events extends Chart {
 
   public constructor(scope: Construct, id: string, props: EventsProps = {}) {
     super(scope, id, { namespace: props.namespace ?? 'events' });
-    const { members, durability, hostSpread, storageClass, memory, workers, workerImage = 'docker.io/library/node:24.11.1-alpine3.22' } = props;
+    const { members, durability, hostSpread, storageClass, memory, workers, workerImage = 'docker.io/library/node:26.15.1-alpine3.25' } = props;
 
     this.broker = new MessageBroker(this, 'events', {
       engine: new NatsEngine(),

@@ -273,6 +273,14 @@ class Secrets(WithRestic):
 
         self.assertEqual({'settings': {'KEY': b'\0\xff\n', '.empty': b''}, 'mail': {'PASSWORD': b'new'}}, self.dumped())
 
+    def test_the_sample_opens_and_is_continued(self):
+        shutil.copytree(SAMPLE / 'secrets', self.root / 'bucket' / 'shop' / 'uploads' / 'secrets')
+        self.mount(settings={}, mail={'PASSWORD': b'new'})
+
+        secret_job.back_up(self.config)
+
+        self.assertEqual({'settings': {'KEY': b'\0\xff\n', '.empty': b''}, 'mail': {'PASSWORD': b'new'}}, self.dumped())
+
 
 class Addresses(unittest.TestCase):
     def test_each_store_has_the_address_that_restic_documents(self):

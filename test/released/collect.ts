@@ -12,8 +12,12 @@ const ENTRY_POINTS = [
 const SAMPLES = ['samples.ts', 'one-off-jobs.ts'];
 /** The files that they import or read. */
 const SOURCES = /^(apps\/|test\/((backup\/|replicated\/cloudnative-pg\/)?given\.ts|everything\.ts|consumers\/app\.js|pod\/config\/files\/|(engines|lint)\/.*(?<!\.test)\.ts$))/;
-/** Replaces a file that the samples import, and that uses internals of the library. */
-const STUBS = { 'test/rendered.ts': 'export function keepRendered(..._: unknown[]): void {}\n' };
+const STUBS = {
+  // the samples import it, and it uses internals of the library
+  'test/rendered.ts': 'export function keepRendered(..._: unknown[]): void {}\n',
+  // without its type `module`, because all programs run in one process with ts-node
+  'apps/starter/package.json': '{}\n',
+};
 /** An example of the docs that can't run by itself. */
 const NEEDS_USERS_FILE = /new Include\(/;
 

@@ -15,6 +15,8 @@ export class Project {
   public constructor(private readonly programs: Programs, library = join(ROOT, 'lib')) {
     Object.entries(programs.files).forEach(([path, file]) => this.write(path, 'text' in file ? file.text : Buffer.from(file.base64, 'base64')));
     this.write('lib/index.ts', `export * from ${JSON.stringify(library)};\n`);
+    // only for test/given.ts, which acknowledges warnings whether or not a program has them
+    this.write('lib/core.ts', `export { Warnings, type WarningId } from ${JSON.stringify(join(library, 'core'))};\n`);
     this.write('tsconfig.json', readFileSync(join(ROOT, 'tsconfig.json')));
     symlinkSync(join(ROOT, 'node_modules'), join(this.folder, 'node_modules'));
   }

@@ -1,5 +1,8 @@
 import { Size } from 'cdk8s';
-import { AppConfig, AppSecret, Connection, DatabaseEngine, MysqlVersion, PostgresImage, PostgresVersion, ServerTls, Volume } from '../../../../lib';
+import {
+  AppConfig, AppSecret, Connection, DatabaseEngine, Expose, IngressController, MysqlVersion, PostgresImage,
+  PostgresVersion, ServerTls, Tls, ValkeyPurpose, Volume,
+} from '../../../../lib';
 import { aBroker, aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, rabbitmq, valkey } from '../../../given';
 import type { Usage } from '../../../struct-usages';
 
@@ -32,8 +35,14 @@ export const SAMPLES: { [path: string]: Sample | undefined } = {
   ...Object.fromEntries(['StatelessWebApp', 'StaticSite', 'Worker'].map((name) => [`${name}Props.maxUnavailable`, { beside: { replicas: 5 } }])),
   ...Object.fromEntries(['External', 'Http', 'Mysql', 'Pods', 'Redis', 'S3', 'Smtp'].map((name) =>
     [`${name}ConnectionProps.keys`, { beside: { secret: LOGIN }, values: [{ password: 'other' }, { password: 'password' }] }])),
+  'AwsAlbOptions.*': {
+    build: (chart, props) => aWebApp(chart, {
+      expose: Expose.ingress({ host: 'api.example.com', controller: IngressController.awsAlb(props), tls: Tls.fromController() }),
+    }),
+  },
   'EndpointLogin.memberPorts': { values: [['memo']] },
   'EngineSpec.memberServicePorts': { values: [['memo']] },
+  'KeyValueStoreProps.engine': { values: [valkey({ purpose: ValkeyPurpose.CACHE })] },
   'KeyValueSupport.*': { isOnlyChecked: true },
   'ExternalConnectionProps.*': {
     build: (chart, props) => aWebApp(chart).connectTo(Connection.external({ host: 'pay.example.com', ports: [443], name: 'pay', kind: 'http', ...props })),

@@ -23,8 +23,8 @@ export const OTHER_SIZES: Size[] = [{ workloads: 2, runs: 9 }, { workloads: 1000
 
 /** The names of the first web app and database, also in identifiers of SQL and in variables. */
 const INSTANCE = /(?<![a-z\d])((?:app|db)[-_])0(?![a-z\d])/gi;
-/** The address of a proxy is a digest too. */
-const DIGEST = /\bd[0-9a-f]{9}\b|\b127(?:\.\d+){3}\b/g;
+/** The address of a proxy is a digest too. Its probe has it as /proc/net/tcp writes it. */
+const DIGEST = /\bd[0-9a-f]{9}\b|\b127(?:\.\d+){3}\b|(?<=: )[0-9a-f]{6}7f(?=:)/g;
 
 export function rows(sizes = [AIM]): Row[] {
   const helm = helmProgram();

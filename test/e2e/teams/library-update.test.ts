@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RELEASES } from '../../released/release';
-import { NAMESPACE, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { NAMESPACE, exec, get } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { deleteObjects, firstBackup, installStoreSecret, newPrefix, runBackupJob } from '../helpers/object-store';
 import { inRelease } from '../helpers/previous-version';
@@ -17,7 +17,7 @@ const [folder, prefix] = [mkdtempSync(join(tmpdir(), 'update-')), newPrefix()];
 const sql = (query: string) => exec('service/orders-primary', ['psql', '-Atc', query, 'orders']);
 let rows = 0;
 
-function synth(tree: string, name: string, upgradeSteps = ''): void {
+function synth(tree: string, name: string): void {
   const program = `const { Chart, Size } = require('cdk8s'), lib = require('./lib');
     const app = new lib.PatternApp({ outdir: '${join(folder, name)}' });
     lib.PatternDefaults.of(app).set({ separatePrograms: true });
@@ -26,7 +26,7 @@ function synth(tree: string, name: string, upgradeSteps = ''): void {
       storage: { size: Size.gibibytes(10) }, resources: { cpu: '200m' },
       backup: { store: require('./test/e2e/helpers/object-store').backupStore('${prefix}') },
     });
-    ${upgradeSteps}
+    lib.PatternDefaults.of(app).acknowledge('unencrypted-backup', 'it has test data');
     app.synth();`;
   execFileSync('node', ['-r', 'ts-node/register/transpile-only', '-e', program], { cwd: tree });
 }
@@ -40,19 +40,10 @@ async function deploy(name: string): Promise<void> {
   expect(Number(await sql('select count(*) from steps'))).toBe(++rows);
 }
 
-/** The controller of 0.6.0 can't reach members that have a certificate. */
-async function replaceMembers(): Promise<void> {
-  for (const { metadata } of [...await list('pods', 'role=replica'), ...await list('pods', 'role=primary')]) {
-    await kubectl(['delete', 'pod', metadata.name]);
-    await waitFor('three members', 180, async () => (await get('statefulset/orders')).status.readyReplicas === 3);
-  }
-}
-
 describe('a database with backups of the last release', () => {
   beforeAll(async () => {
     inRelease(RELEASES[RELEASES.length - 1], (tree) => synth(tree, 'before'));
-    synth(join(__dirname, '../../..'), 'now',
-      'lib.PatternDefaults.of(app).acknowledge(\'unencrypted-backup\', \'its path has backups already\');');
+    synth(join(__dirname, '../../..'), 'now');
     await installStoreSecret();
     await deploy('before');
   });
@@ -62,13 +53,10 @@ describe('a database with backups of the last release', () => {
     await deploy('now');
 
     expect(await runBackupJob('operations', 'drill')).toContain('drill succeeded');
-    // without an edition, 0.6.0 had this report in an annotation
     expect((await get('configmap/orders-status')).data).toMatchObject({ 'counted-members': '3/3' });
   });
 
   scenario('backs up after a revert', async () => {
-    await kubectl(['apply', '-f', join(folder, 'before')]);
-    await replaceMembers();
     await deploy('before');
 
     expect(await runBackupJob('operations', 'backup')).toContain('backup succeeded');

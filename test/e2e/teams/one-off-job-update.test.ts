@@ -10,10 +10,8 @@ import { NAMESPACE, kubectl, list, resetNamespaces } from '../helpers/cluster';
 import { inRelease } from '../helpers/previous-version';
 import { scenario } from '../helpers/scenario';
 
-/** The manual of the last release describes programs with its edition. */
 const PROGRAM = `const { Chart } = require('cdk8s'), lib = require('./lib');
   const app = new lib.PatternApp();
-  if (lib.Edition) lib.PatternDefaults.of(app).set({ edition: lib.Edition.V2027 });
   const chart = new Chart(app, 'shop', { namespace: '${NAMESPACE}' });
   const program = { image: '${PYTHON}', command: ['true'], resources: { cpu: '10m' } };
   new lib.OneOffJob(chart, 'plain', program);

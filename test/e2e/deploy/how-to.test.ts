@@ -3,13 +3,13 @@
 // @set-up deploy/set-up.ts
 import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Connection, FileSource, Migration, OneOffJob } from '../../../lib';
+import { FileSource, Migration, OneOffJob } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { NAMESPACE, resetNamespaces } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { HELM } from '../helm/release';
 import { scenario, scenarioIf } from '../helpers/scenario';
-import { NO_PROGRAM, Project, worker } from './project';
+import { NO_PROGRAM, Project, UNUSED, worker } from './project';
 
 const project = new Project(NAMESPACE);
 const commandsOf = (heading: string): string[] => documentedCommands('how-to/deploy.md', heading);
@@ -24,7 +24,7 @@ function synth(VERSION: string, props = {}): void {
   const job = { image: PYTHON, command: ['echo', VERSION] };
   project.synth((chart) => {
     const app = worker(chart, { env: { VERSION }, files: { '/etc/version': FileSource.text(VERSION) }, ...props });
-    new Migration(chart, 'migrate', { ...job, before: [app] }).connectTo(Connection.postgresql({ host: '203.0.113.1' }));
+    new Migration(chart, 'migrate', { ...job, before: [app] }).connectTo(UNUSED);
     new OneOffJob(chart, 'load', job);
   });
 }

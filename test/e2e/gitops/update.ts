@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASES } from '../../released/release';
-import { list } from '../helpers/cluster';
 import { installStoreSecret, newPrefix } from '../helpers/object-store';
 import { inRelease, persistentObjects } from '../helpers/previous-version';
 import { scenario } from '../helpers/scenario';
@@ -21,26 +20,22 @@ function synthWithLastRelease(dist: string, shop: Shop): void {
   });
 }
 
-/** The name has a digest of the library's programs, so an update that changes them runs the migration again. */
-const migrations = async (): Promise<string[]> =>
-  (await list('jobs')).map(({ metadata }) => metadata.name).filter((name) => name.startsWith('migrate-'));
-
 export function describeUpdate(tool: Tool): void {
   const [delivery, writes] = [new Delivery(tool), new Writes()];
   const shop: Shop = { version: 1, members: 1, backups: newPrefix(), hasValkey: true, hasWriter: true };
 
-  scenario('the update from the last release loses no write, and repeats at most the migration', async () => {
+  scenario('the update from the last release loses no write, and repeats no Job', async () => {
     await installStoreSecret();
     await delivery.commit((dist) => synthWithLastRelease(dist, shop));
     await delivery.expectHealthy();
     await writes.expectMore();
-    const [before, [migration]] = [await persistentObjects(), await migrations()];
+    const before = await persistentObjects();
 
     await delivery.commit((dist) => synthShop(dist, shop));
 
     await delivery.expectHealthy();
     await writes.expectMore();
-    await expectRuns((await migrations()).some((name) => name !== migration) ? [1, 1] : [1]);
+    await expectRuns([1]);
     expect(await persistentObjects()).toEqual(before);
     delivery.print(`the update: healthy, with all ${await writes.expectNoneLost()} writes`);
   });

@@ -1,8 +1,9 @@
 import { Size } from 'cdk8s';
 import {
-  AppConfig, AppSecret, Connection, DatabaseEngine, Expose, IngressController, MysqlVersion, PostgresImage,
-  PostgresVersion, ServerTls, Tls, ValkeyPurpose, Volume,
+  AppConfig, AppSecret, Connection, DatabaseEngine, IngressController, MysqlVersion, PostgresImage,
+  PostgresVersion, ServerTls, ValkeyPurpose, Volume,
 } from '../../../../lib';
+import { anIngress } from '../../../app/exposure/given';
 import { aBroker, aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, rabbitmq, valkey } from '../../../given';
 import type { Usage } from '../../../struct-usages';
 
@@ -35,11 +36,7 @@ export const SAMPLES: { [path: string]: Sample | undefined } = {
   ...Object.fromEntries(['StatelessWebApp', 'StaticSite', 'Worker'].map((name) => [`${name}Props.maxUnavailable`, { beside: { replicas: 5 } }])),
   ...Object.fromEntries(['External', 'Http', 'Mysql', 'Pods', 'Redis', 'S3', 'Smtp'].map((name) =>
     [`${name}ConnectionProps.keys`, { beside: { secret: LOGIN }, values: [{ password: 'other' }, { password: 'password' }] }])),
-  'AwsAlbOptions.*': {
-    build: (chart, props) => aWebApp(chart, {
-      expose: Expose.ingress({ host: 'api.example.com', controller: IngressController.awsAlb(props), tls: Tls.fromController() }),
-    }),
-  },
+  'AwsAlbOptions.*': { build: (chart, props) => aWebApp(chart, { expose: anIngress(IngressController.awsAlb(props)) }) },
   'EndpointLogin.memberPorts': { values: [['memo']] },
   'EngineSpec.memberServicePorts': { values: [['memo']] },
   'KeyValueStoreProps.engine': { values: [valkey({ purpose: ValkeyPurpose.CACHE })] },

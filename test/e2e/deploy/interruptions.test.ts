@@ -53,7 +53,7 @@ describe('the next deploy finishes', () => {
 
     running.child.kill('SIGINT');
 
-    expect(await running.ended).toEqual({ code: 2, output: expect.stringContaining('deploy again to finish') });
+    expect(await running.ended).toEqual({ code: 2, output: expect.stringContaining('repeat the command to finish') });
     expect(await project.expect(['deploy', '--timeout=1s'], 1, 'Still waiting')).not.toContain('has the lock');
     expect(await project.names('deployments')).toEqual(['new', 'old', 'worker']);
     await project.succeeds();

@@ -58,10 +58,10 @@ describe('the secrets of a stage', () => {
     expect(await find('secret/settings-previous-values', '-n', project.namespace)).toBeUndefined();
   });
 
-  scenario('keep the passphrase, and the password of the database', async () => {
+  scenario('keep the passphrase, and the user of the database', async () => {
     for (const [line, message] of [
       ['set passphrase --generate --replace --secret backups', 'encrypts the backups of database'],
-      ['set password --generate --replace --secret database-db-app', 'is written by'],
+      ['set username --generate --replace --secret database-db-app', 'is written by'],
     ]) {
       expect(await project.attempt(`bin/production secrets ${line}`))
         .toEqual({ code: 2, output: expect.stringContaining(message) });

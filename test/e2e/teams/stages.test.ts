@@ -22,7 +22,9 @@ const IS_READY = ['sh', '-c', `pg_isready -t 5 -h feeds-primary.${DEVELOPMENT}.s
 
 const folder = mkdtempSync(join(tmpdir(), 'teams-'));
 const steps = (heading: string): string[] => documentedCommands('how-to/teams.md', heading);
-const follow = (...blocks: string[]): Promise<string> => runDocumented([`cd ${folder}`, ...blocks]);
+/** The files name their namespaces, so the commands get none. */
+const NPX = 'npx() { cli "${@:3}"; }';
+const follow = (...blocks: string[]): Promise<string> => runDocumented([`cd ${folder}`, NPX, ...blocks]);
 const inReports = (command: string[]): Promise<string> =>
   exec('deployment/reports', command, { namespace: 'sales', container: 'reports' });
 const step = (name: string, body: () => Promise<void>): void =>

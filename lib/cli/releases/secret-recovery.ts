@@ -1,9 +1,9 @@
 import { declaredSecrets } from './rules';
 import { KubeObject, ObjectSet, idOf, namespaceOf } from '../../analysis/objects';
-import { constructName } from '../progress/diagnosis';
+import { NEW_PATH, OTHER_PASSPHRASE, constructName } from '../progress/diagnosis';
 import { commandFor, secretCalled, sessionIn } from '../cluster';
 import { differenceIn, findLocation, readSecretBackup, secretBackupsIn, storeSecrets } from '../stores';
-import { Invocation, stopAt } from '../terminal';
+import { InputError, Invocation, stopAt } from '../terminal';
 import type { ReleaseContext } from './context';
 
 /**
@@ -26,7 +26,7 @@ export async function recoverSecrets(
       continue;
     }
     invocation.warn(`looking for backups of the Secrets of ${session.namespace}`);
-    const secrets = await readSecretBackup(cronJob, manifests, session, signal, invocation);
+    const secrets = await readSecretBackup(cronJob, manifests, session, signal, invocation).catch(offerNewPath);
     const difference = differenceIn(secrets);
     const restore = commandFor(session, 'secrets', 'restore', '--replace');
     stopAt(invocation, difference === undefined ? [] : [{
@@ -39,6 +39,12 @@ export async function recoverSecrets(
     }
   }
   return hasChanged;
+}
+
+/** A stage that was removed and created again has a new passphrase, and meets the backups of the old one. */
+function offerNewPath(error: Error): never {
+  throw OTHER_PASSPHRASE.test(error.message)
+    ? new InputError(`${error.message}; ${NEW_PATH}, with another prefix of the store`) : error;
 }
 
 function isNew(namespace: string, manifests: KubeObject[], live: ObjectSet): boolean {

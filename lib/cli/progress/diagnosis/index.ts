@@ -11,7 +11,7 @@ export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { OPERATOR_CLUSTER, constructName, hasFailed, isRunningJob, progressOf } from './progress';
 export { isError, linesOf } from './logs/log-lines';
-export { OTHER_PASSPHRASE } from './remarks';
+export { NEW_PATH, OTHER_PASSPHRASE } from './remarks';
 export * from './memory-use';
 export * from './tasks';
 export { isResticStatus } from './restic-backups';

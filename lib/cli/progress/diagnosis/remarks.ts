@@ -51,13 +51,13 @@ export function rewritten(workload: KubeObject, others: Diagnosis[]): Diagnosis[
 
 /** The report of members or their controller if the backups in their path can't be opened. */
 export const OTHER_PASSPHRASE = /is encrypted with another passphrase/;
+export const NEW_PATH = 'if you no longer have that passphrase, or don\'t need those backups, start in a new path';
 
 /** Adds the way on without the passphrase, as after a stage was removed and created again. */
 export function withOtherPath(diagnosis: Diagnosis): Diagnosis {
   const { message, evidence = [], solutions = [] } = diagnosis;
-  const advice = 'if you no longer have that passphrase, or don\'t need those backups, start in a new path';
   const isMet = [message, ...evidence].some((line) => OTHER_PASSPHRASE.test(line) && !line.includes('restoreFrom'));
-  return isMet ? { ...diagnosis, solutions: [...solutions, { prop: 'backup.path', advice }] } : diagnosis;
+  return isMet ? { ...diagnosis, solutions: [...solutions, { prop: 'backup.path', advice: NEW_PATH }] } : diagnosis;
 }
 
 /** A first deploy whose migration has failed has applied all but the workload of an app. */

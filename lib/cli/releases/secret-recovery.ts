@@ -44,7 +44,7 @@ export async function recoverSecrets(
 /** A stage that was removed and created again has a new passphrase, and meets the backups of the old one. */
 function offerNewPath(error: Error): never {
   throw OTHER_PASSPHRASE.test(error.message)
-    ? new InputError(`${error.message}; ${NEW_PATH}, with another prefix of the store`) : error;
+    ? new InputError(`${error.message}; ${NEW_PATH}: give only this stage a store with another prefix`) : error;
 }
 
 function isNew(namespace: string, manifests: KubeObject[], live: ObjectSet): boolean {

@@ -58,7 +58,7 @@ describe('the administrator of a namespace with Django', () => {
     await production.deploy((chart) => site(chart, 2, 2));
     await drain((await nodesOf('web')).find((node) => node !== ofTask)!);
 
-    expect(await production.succeeds('cli status --wait')).not.toContain(task);
+    expect(await production.succeeds('cli status --wait')).toMatch(/^4 done, 0 waiting, 0 failed$/m);
     expect(await production.project.list('pods', `cdk8s-patterns/run=${task}`))
       .toMatchObject([{ status: { phase: 'Running' } }]);
     expect(await production.succeeds(`cli logs ${task} --follow`)).toContain(`created ${TASK_SECONDS}`);
@@ -105,7 +105,7 @@ describe('the administrator of a namespace with Django', () => {
 
   test('gets a URI for a forwarded port', async () => {
     const [forward, uri] = documentedCommands('guide/everyday-tasks.md', 'Connect psql or a GUI from your laptop')
-      .map((block) => block.replace(/shop-production/g, NAMESPACE));
+      .map((block) => block.replace(/shop-production/g, NAMESPACE).replace('database-db-app', 'database-db-database'));
     const stop = production.inBackground(forward);
     const script = `psql "$(${uri})" -Atc 'select current_user'`;
 
